@@ -109,8 +109,8 @@ public final class ArgumentParser {
   }
 
   /**
-   * Whether argument {@code i} names a stand-in key: the hidden name under which a transaction's
-   * command finds a value that was sent from another group.
+   * Whether argument {@code i} names a stand-in key. When a transaction needs a value from another
+   * group, it stores a copy of the value under such a hidden key name.
    */
   public boolean isStandIn(int i) {
     return Database.of(args.array(), args.offset(i), args.length(i)) == Database.SESSIONS;

@@ -119,8 +119,8 @@ public final class IndexDefinitions {
   }
 
   /**
-   * Drops all index definitions after a flush of database 0, which also removes them from the value
-   * of the {@link SearchKey}.
+   * Drops all index definitions after a flush of database 0. The flush removes the definitions from
+   * the value of the {@link SearchKey}, and this method does the same to the group's copy.
    */
   public void dropAll() {
     if (SearchKey.indexesAt(catalog) < catalog.length) {

@@ -110,7 +110,8 @@ public final class KeyChanges {
 
   /**
    * Invalidates the snapshot reads of all keys of the current command. Commands that change a
-   * consumer group call it, because Redis does not count those changes as modifications of the key.
+   * consumer group call this method instead of {@link #changed(int)}. Redis does not count their
+   * changes as modifications of the key, so a WATCH must not fail.
    */
   public void mayChangeKeys() {
     KeyCursor keys = new KeyCursor();
@@ -174,7 +175,8 @@ public final class KeyChanges {
     x.events.invalidateAll();
     allChanged = true;
     transactions.allKeysChanged();
-    // Expired keys count too, because no later sweep will find them and fail their watches.
+    // Watches of expired keys must fail here too. Normally the expiry sweep fails them, but the
+    // sweep will no longer find these keys.
     long watchedAt = transactions.isStrict() ? Long.MIN_VALUE : x.now;
     for (ByteBuffer key : watches.all()) {
       if (isAffected.test(key, watchedAt)) {
@@ -269,7 +271,8 @@ public final class KeyChanges {
     try {
       return keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed);
     } catch (DamagedValueException damaged) {
-      // Otherwise the leader would list the damaged hash in every sweep.
+      // Stop sweeping the damaged hash. Otherwise the leader would list it again in every expiry
+      // sweep.
       keyspace.expiry().stopSweepingFields(keyspace.find(key, offset, length, Long.MIN_VALUE));
       return 0;
     }
@@ -335,8 +338,8 @@ public final class KeyChanges {
   }
 
   /**
-   * Whether swapping databases {@code one} and {@code other} affects the key: it is in one of them,
-   * and exists before or after the swap.
+   * Whether swapping databases {@code one} and {@code other} affects the key. A key is affected if
+   * it belongs to one of the two databases, and exists before or after the swap.
    */
   private boolean isSwapped(ByteBuffer key, int one, int other, long time) {
     byte[] name = key.array();

@@ -25,20 +25,23 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LargeCommand {
   /**
-   * Marks a prepared transaction part that was validated with {@code GroupSettings.moduleTypes}
-   * set.
+   * A command flag for a prepared transaction part. It records that {@code
+   * GroupSettings.moduleTypes} was set when the part was validated. The commit executes the part
+   * with the same setting.
    */
   public static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
 
   /**
-   * Marks a prepared transaction part that was validated with {@code GroupSettings.followsRedis8}
-   * set.
+   * A command flag for a prepared transaction part. It records that {@code
+   * GroupSettings.followsRedis8} was set when the part was validated. The commit executes the part
+   * with the same setting.
    */
   public static final int TRIED_AS_REDIS_8 = CommandCodec.NO_TOUCH;
 
   /**
-   * Marks a prepared transaction part that was validated with {@code
-   * GroupSettings.followsVersion10} set.
+   * A command flag for a prepared transaction part. It records that {@code
+   * GroupSettings.followsVersion10} was set when the part was validated. The commit executes the
+   * part with the same setting.
    */
   public static final int TRIED_AT_VERSION_10 = CommandCodec.FOLLOWS;
 
@@ -101,8 +104,8 @@ public final class LargeCommand {
   }
 
   /**
-   * Reports that the long work that was passed to {@link #announce} has ended, and that its heap is
-   * free. Returns false if no work was announced.
+   * Reports the end of the long work that {@link #announce} has warned of. The heap that the work
+   * needed is free again. Returns false if no work was announced.
    */
   public boolean announceEnd() {
     if (!announced) {
@@ -122,7 +125,10 @@ public final class LargeCommand {
     return spec.id() == run.id();
   }
 
-  /** The epoch of the cluster map by which the router chose the group for the uploaded command. */
+  /**
+   * The epoch of the cluster map that the router used when it sent the uploaded command to this
+   * group.
+   */
   public static long epoch(Args reference) {
     return ByteBuffer.wrap(reference.array()).getLong(reference.offset(1));
   }
@@ -228,9 +234,10 @@ public final class LargeCommand {
   }
 
   /**
-   * The length of the longest piece of the command that its execution copies on the heap.
-   * Collections copy an element when they store it, and when they split its page. A stream entry
-   * and a script's arguments are each copied in one piece.
+   * The length in bytes of the longest piece of the command that is copied on the heap during
+   * execution. For a collection, that piece is the longest element. An element is copied when it is
+   * stored, and when its page is split. For a stream entry or a script, all arguments together form
+   * one piece.
    */
   private long longestElement(CommandSpec spec, Args args) {
     long longest = 0;
@@ -307,10 +314,11 @@ public final class LargeCommand {
   }
 
   /**
-   * Encodes the current command for later execution; see {@link #decode}. For an uploaded command
-   * it keeps the upload and returns a reference.
+   * Encodes the current command for later execution; see {@link #decode}. An uploaded command is
+   * not copied. Its upload is kept, and the result is only a reference to the upload.
    *
-   * @param waiting the id under which the command will wait for locks; 0 for a prepared part
+   * @param waiting the id under which the command will wait for locks; 0 if the command is a
+   *     prepared transaction part
    */
   public byte[] encode(CommandSpec spec, int flags, Args args, long waiting) {
     if (upload == null || !isLoaded(args)) {

@@ -33,8 +33,9 @@ public final class ReplyBuilder {
   private final BooleanSupplier hasConstantCharges;
 
   /**
-   * The size in bytes that a reply counts against replicated limits if its length may differ
-   * between replicas. It applies from cluster version 9.
+   * Some replies differ in length between replicas, but all replicas must enforce size limits in
+   * the same way. From cluster version 9, such a reply counts as this many bytes, whatever its real
+   * length.
    */
   public static final int REPLICA_SPECIFIC_CHARGE = 256;
 
@@ -51,8 +52,8 @@ public final class ReplyBuilder {
   private long replyMax;
 
   /**
-   * The number of reply bytes that may differ between replicas. From cluster version 9, it only
-   * matters whether this is zero.
+   * The number of reply bytes that may differ between replicas. From cluster version 9, only the
+   * difference between zero and nonzero matters.
    */
   private int replicaSpecificBytes;
 
@@ -161,9 +162,9 @@ public final class ReplyBuilder {
   }
 
   /**
-   * The size that the reply counts against replicated limits, which is the same on all replicas.
-   * From cluster version 9, a reply that may differ between replicas has a fixed charge instead of
-   * its length.
+   * The size in bytes that this reply counts against replicated limits. The result is the same on
+   * all replicas. From cluster version 9, a reply that may differ between replicas counts as {@link
+   * #REPLICA_SPECIFIC_CHARGE} instead of its length.
    */
   public int charge() {
     if (!isAlike() && hasConstantCharges.getAsBoolean()) {
@@ -208,16 +209,17 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Called when this reply contains the reply of the woken command {@code waited}. Takes over that
-   * command's {@link #charge}, because the length of its reply may differ between replicas.
+   * Called when this reply contains the reply of {@code waited}, a command that was blocked
+   * earlier. The length of the contained reply may differ between replicas. So this reply takes the
+   * {@link #charge} that was recorded for {@code waited}.
    */
   public void repliedAs(BlockedCommands.Command waited) {
     countsFor(waited.charge());
   }
 
   /**
-   * Marks the reply as possibly different between replicas, and sets its {@link #charge} to {@code
-   * bytes} on all of them.
+   * Marks the reply as possibly different between replicas. Every replica then uses {@code bytes}
+   * as the reply's {@link #charge}.
    */
   public void countsFor(int bytes) {
     replicaSpecificBytes = reply.length() - replyStart - bytes;
@@ -380,8 +382,8 @@ public final class ReplyBuilder {
   private boolean fits(long more, boolean isElement) {
     keyspace.effort().spend(Work.STEPS_OF_VISIT);
     long length = reply.length() - replyStart + more;
-    // Only stored replies are refused for lack of room, which a retry may cure. Other replies get
-    // the size error below.
+    // NOT_KEPT means that the group has no room to store the reply, so a retry may succeed. A reply
+    // that need not be stored gets the size error below instead.
     if (length > keepMax && (keepMax < Integer.MAX_VALUE || !hasConstantCharges.getAsBoolean())) {
       fail(Errors.NOT_KEPT);
       isRefusedForRoom = true;
@@ -405,8 +407,8 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Whether the reply, with an element of {@code more} bytes added, would consist almost entirely
-   * of that element, so that its buffer grows only once.
+   * Whether an element of {@code more} bytes would make up almost the entire reply. Such a reply
+   * may be longer than others, because its buffer grows only once.
    */
   private boolean isOneElement(long more) {
     int before =
@@ -439,9 +441,9 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Removes the reply that begins at {@code start}, so that another can replace it. From cluster
-   * version 8, the removed reply has no effect on the new reply's {@link #charge}, because its
-   * length may differ between replicas.
+   * Removes the reply that begins at {@code start}, so that another reply can replace it. The
+   * removed reply's length may differ between replicas. From cluster version 8, that length
+   * therefore has no effect on the new reply's {@link #charge}.
    */
   public void replaceFrom(int start) {
     reply.truncate(start);

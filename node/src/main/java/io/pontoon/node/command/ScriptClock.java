@@ -14,9 +14,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ScriptClock {
   /**
-   * The most that a script's TIME may differ from the log entry's time, which decides key expiry.
-   * This limits the effect of a router's wrong clock, or of a script that was queued for a long
-   * time. The entry's time can itself be off by tens of milliseconds after a start.
+   * The largest allowed difference between a script's TIME and the time of its log entry. Keys
+   * expire by the entry's time, so the two times must stay close. They can drift apart if a
+   * router's clock is wrong, or if the script was queued for a long time. The entry's time can
+   * itself be off by tens of milliseconds after a start.
    */
   private static final long SKEW_MAX_MICROS = 250_000;
 
@@ -36,8 +37,8 @@ public final class ScriptClock {
     static final Reading NONE = new Reading(0, 0);
 
     /**
-     * The earliest time that the next TIME call may return, in microseconds. It is 0 after the wall
-     * clock was set back, so that TIME goes back too, as in Redis.
+     * The earliest time that the next TIME call may return, in microseconds. Returns 0 if the wall
+     * clock has been set back since this reading. TIME can then go backwards too, as in Redis.
      */
     long successor(long unixAheadNow) {
       return unixAhead - unixAheadNow >= SET_BACK_MILLIS ? 0 : micros + 1;

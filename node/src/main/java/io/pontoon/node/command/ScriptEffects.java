@@ -31,9 +31,11 @@ public final class ScriptEffects {
   private static final int NONE = -1;
 
   /**
-   * The counters of a script, which affect the limits of later commands in the same log entry.
+   * The amounts of work that a script has counted. They are recorded because they affect the limits
+   * of later commands in the same log entry.
    *
-   * @param spent the steps that the script has used of its script or transaction budget
+   * @param spent the steps that the script has taken from its own budget, or from its transaction's
+   *     budget
    * @param work see {@link Work}
    * @param lookedAt see {@link Execution#lookedAt}
    * @param lastTime the last result of TIME in the script or its enclosing transaction; 0 for none
@@ -53,8 +55,8 @@ public final class ScriptEffects {
   private @Nullable ByteBuffer received;
 
   /**
-   * The number of replicated scripts that have started in this entry. It is reset before each
-   * entry, because recovery runs scripts outside of any entry.
+   * The number of replicated scripts that have started in the current log entry. Recovery also runs
+   * scripts outside any entry, so the count must be reset before each entry.
    */
   private int ordinal;
 
@@ -101,8 +103,9 @@ public final class ScriptEffects {
   }
 
   /**
-   * Begins a script that every replica applies. Returns its recorded effects, or null if the script
-   * must be run; the caller then calls {@link #end} or {@link #abandon}.
+   * Begins a script that every replica applies. Returns the effects that the leader has recorded
+   * for the script, or null if there are none. After null, the caller must run the script, and then
+   * call {@link #end} or {@link #abandon}.
    */
   public @Nullable Script begin(long seed) {
     ordinal++;

@@ -27,8 +27,8 @@ public final class ScriptState {
   private boolean isPlanned;
 
   /**
-   * See {@link #overruns}. Read-only scripts are counted separately, because not all replicas run
-   * them.
+   * The count of {@link #overruns} for read-only scripts. Not all replicas run those scripts, so
+   * their overruns must not affect the budgets of writing scripts.
    */
   private int readOverruns;
 
@@ -124,9 +124,9 @@ public final class ScriptState {
   }
 
   /**
-   * Whether the client's later commands would be executed even if this script were refused, so that
-   * a retry of the script would run out of order. This includes read-only scripts, because only one
-   * replica executes them.
+   * Whether the client's later commands would still be executed if this script were refused. A
+   * retry of the script would then run after those commands, out of order. This also applies to
+   * read-only scripts, because only one replica executes them.
    */
   public boolean mayBeOvertaken() {
     return (x.isRead() || inReservedRun) && x.settings().hasUnbrokenRuns();
@@ -148,8 +148,8 @@ public final class ScriptState {
   }
 
   /**
-   * Marks the command as one call of a transaction that a router has planned, so that its reply is
-   * meant for the router and not for a client. Call it after {@link Execution#begin}.
+   * Marks the command as one call of a transaction that a router has planned. The reply of such a
+   * call goes to the router, not to a client. Call this method after {@link Execution#begin}.
    */
   public void markPlanned() {
     isPlanned = true;

@@ -46,8 +46,9 @@ public final class Uploads {
     long usedAt;
 
     /**
-     * The encoded {@code run_upload} command that refers to this upload, while a waiting command or
-     * a prepared transaction part needs the upload; otherwise empty.
+     * A short {@code run_upload} command that refers to this upload, in encoded form. It is set
+     * while a waiting command or a prepared transaction part needs the upload. Otherwise it is
+     * empty.
      */
     byte[] reference = {};
 
@@ -66,8 +67,8 @@ public final class Uploads {
     private final int length;
 
     /**
-     * A copy of the upload's first bytes, because a SET may overwrite them while the snapshot is
-     * written; see {@link NativeBytes#HEAD}.
+     * A copy of the upload's first bytes. A SET may overwrite the original bytes while the snapshot
+     * is being written, so the snapshot reads this copy; see {@link NativeBytes#HEAD}.
      */
     private final byte[] head;
 
@@ -110,8 +111,8 @@ public final class Uploads {
           x.large().uploads().drop(id(x.args));
           x.reply.ok();
         });
-    // This is only reached if the upload is gone; otherwise the state machine executes the uploaded
-    // command instead.
+    // The state machine normally replaces run_upload with the uploaded command. This handler runs
+    // only if the upload no longer exists.
     binder.bind(
         table.internal("run_upload"),
         x -> x.reply.error("TRYAGAIN the pieces of a large command have expired; not executed"));
@@ -130,7 +131,10 @@ public final class Uploads {
     limits = changed;
   }
 
-  /** Lowers the limit on the total size of all uploads to {@code bytes}, until the next call. */
+  /**
+   * Lowers the limit on the total size of all uploads to {@code bytes}. The state machine lifts
+   * this lower limit again at the end of each log entry.
+   */
   public void allow(long bytes) {
     allowed = bytes;
   }

@@ -4,15 +4,15 @@ import io.pontoon.common.resp.Args;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A running estimate of the time that commands have taken, in steps of about one Lua instruction.
- * Only writes add the same amount on every replica, so replicated decisions may depend only on the
- * steps that writes add.
+ * A running estimate of the time that commands have taken. The unit is a step, which takes about as
+ * long as one Lua instruction. A write adds the same number of steps on every replica, but a read
+ * does not. So replicated decisions may depend only on the steps of writes.
  */
 @NullMarked
 public final class Work {
   /**
-   * The steps of each command that {@link #addExcess} does not count. A log entry's size already
-   * limits the number of its commands.
+   * The number of steps that each command may take without being counted by {@link #addExcess}.
+   * Cheap commands need no counting, because the size of a log entry already limits their number.
    */
   public static final int STEPS_OF_COMMAND = 2_000;
 

@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks the values that {@link Hashes} stores: hashes, sets and sorted sets. If a value also has a
- * tree of its fields by score or expiry time, the two are compared by their sums of hashes, which
- * needs no memory and no lookups.
+ * Checks the values that {@link Hashes} stores: hashes, sets and sorted sets. Some values also have
+ * a tree that orders their fields by score or by expiry time. The tree and the fields must hold the
+ * same data. The check compares a sum of hashes over each, which needs no memory and no lookups.
  */
 @NullMarked
 public final class HashCheck {
@@ -27,8 +27,8 @@ public final class HashCheck {
   private long firstExpiry = Long.MAX_VALUE;
 
   /**
-   * A checksum to which each field with a score or time is added, and from which each member of the
-   * tree is subtracted.
+   * Compares the value's fields with its tree. The hash of each field that has a score or an expiry
+   * time is added, and the hash of each tree member is subtracted. The result is 0 if both agree.
    */
   private long difference;
 

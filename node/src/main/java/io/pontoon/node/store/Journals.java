@@ -63,10 +63,12 @@ public final class Journals {
   }
 
   /**
-   * Records changes in the journal that spans several log entries, until {@link #suspend}. They are
-   * added to the changes from earlier calls, and all stay undoable until {@link #endSuspended}.
-   * Until then no other command may change the same keys permanently, no page may be freed, and no
-   * snapshot may begin.
+   * Starts recording changes in the journal that spans several log entries. Recording stops at
+   * {@link #suspend}, and a later call of this method continues the same journal. All recorded
+   * changes stay undoable until {@link #endSuspended}.
+   *
+   * <p>Three things are forbidden before {@link #endSuspended}: another command changing the same
+   * keys permanently, freeing a page, and beginning a snapshot.
    */
   public void resume() {
     isUndoable = true;

@@ -132,13 +132,14 @@ public final class KeyExpiry {
       expirySeen = Math.max(expirySeen, last);
       return !keyspace.hashes().isOver(entry, now);
     } catch (DamagedValueException damaged) {
-      return true; // so that scans go on and DEL finds it
+      return true; // a damaged hash stays visible, so that DEL can remove it
     }
   }
 
   /**
-   * The latest expiry time for which {@link Keyspace#find} has treated a key or field as missing
-   * since {@link #forgetExpirySeen}; {@link Long#MIN_VALUE} for none.
+   * The latest expiry time among the keys and fields that {@link Keyspace#find} has treated as
+   * expired. Only lookups since {@link #forgetExpirySeen} count. Returns {@link Long#MIN_VALUE} if
+   * they found nothing expired.
    */
   public long expirySeen() {
     return expirySeen;
@@ -158,8 +159,8 @@ public final class KeyExpiry {
   }
 
   /**
-   * Stops collecting expired keys, so that lookups outside commands, such as those of search
-   * indexes, cause no removal.
+   * Stops collecting expired keys for lazy expiry. Search indexes also look up keys, outside any
+   * command, and those lookups must not cause a key's removal.
    */
   public void endLazyExpiry() {
     metBytesLeft = 0;
@@ -209,9 +210,9 @@ public final class KeyExpiry {
 
   /**
    * Visits up to about {@code max} entries that are {@link #dueAt due} at {@code now}, and returns
-   * their number. It examines a bounded number of others, and the next call continues where it
-   * stopped. It costs one comparison when nothing is due. An entry may be visited repeatedly until
-   * it is removed.
+   * their number. One call examines only a bounded number of entries that are not due. The next
+   * call continues where this call stopped. If nothing is due, a call costs one comparison. An
+   * entry may be visited repeatedly until it is removed.
    */
   public int expired(long now, int max, EntryVisitor visitor) {
     if (hasMetDueKeys()) {

@@ -46,8 +46,8 @@ public final class PrivateKeyspaceSizes {
     long total;
 
     /**
-     * The most bytes that the keyspace has had in one slot, which is an upper bound on the size of
-     * each of its values.
+     * The most bytes that the private keyspace has ever had in one slot. A value is stored in one
+     * slot, so none of the keyspace's values is larger than this.
      */
     long largest;
 
@@ -103,8 +103,8 @@ public final class PrivateKeyspaceSizes {
     if (Database.of(name, 0, length) != Database.SESSIONS) {
       return null;
     }
-    // A retry session is counted under its user's identity, which contains a colon and so cannot be
-    // mistaken for a keyspace name.
+    // Sessions are stored under key names that begin with their user's identity. An identity
+    // contains a colon, so it cannot be mistaken for the name of a private keyspace.
     String user = word(Database.PREFIX, Math.min(length, Database.PREFIX + NAME_MAX), ' ');
     return user.contains(":") ? counts.get(user) : null;
   }

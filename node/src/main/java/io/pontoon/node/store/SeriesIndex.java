@@ -52,8 +52,8 @@ public final class SeriesIndex implements TypeIndex {
   private final Postings postings = new Postings(memory);
 
   /**
-   * For each key, a copy of its value's bytes from {@link #LINKS_LENGTH} on, as they were when the
-   * key was indexed.
+   * For each key, a copy of the value's bytes from offset {@link #LINKS_LENGTH} on. The copy shows
+   * the labels as they were when the key was indexed.
    */
   private final Column indexed = memory.cellColumn();
 
@@ -188,8 +188,8 @@ public final class SeriesIndex implements TypeIndex {
   }
 
   /**
-   * The index term under which a series with compaction links is listed, given its key's hash. No
-   * filter can match the term, because its label name is empty.
+   * The index term that lists the series that have compaction links and whose key has the hash in
+   * {@code access}. The term has an empty label name, so no query filter can match it.
    */
   private static byte[] termOfLinked(int access) {
     return term(new Label("", Integer.toHexString(access | KeyHashes.WRITE)));

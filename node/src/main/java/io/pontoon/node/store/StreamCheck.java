@@ -40,8 +40,8 @@ public final class StreamCheck {
   private int parts;
 
   /**
-   * Whether the check has visited the page that the stream's header names as its last page, and has
-   * found no entry after that page.
+   * Whether the stream's header names the correct last page, judged by the pages checked so far. It
+   * is true if the named page has been visited, and no later page has had an entry.
    */
   private boolean endsInLastPage;
 
@@ -83,9 +83,9 @@ public final class StreamCheck {
   }
 
   /**
-   * Checks the entries of one page or cell, whose IDs begin at {@code least}. Only their
-   * milliseconds are compared with that bound, because a trim followed by an XSETID to a lower ID
-   * can break it for sequence numbers.
+   * Checks the entries of one page or cell. {@code least} is the lower bound of their IDs, but only
+   * the milliseconds are compared with it. A sequence number can be below the bound in an intact
+   * stream, after a trim and an XSETID to a lower ID.
    */
   private void entries(StreamId least, ByteBuffer part, int from, int count) {
     entries.take(StoredValue.bytes(part), from, count);

@@ -23,8 +23,8 @@ public final class TreeCheck {
   private final Visitor visitor;
   private int pages;
 
-  // The last member or tree bound that was seen. The next member may equal a bound, but must be
-  // greater than a member.
+  // These fields describe the previous item, which is a member or a bound from an inner tree page.
+  // The next member must be greater than a previous member, but may equal a previous bound.
   private boolean mayEqual = true;
   private double score = Double.NEGATIVE_INFINITY;
   private byte[] bytes = {};

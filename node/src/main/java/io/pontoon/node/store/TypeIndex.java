@@ -5,10 +5,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State that a replica derives from all values of one type. It is notified of every change of their
- * cells, including an undo, so snapshots, slot moves and transactions need no code for it. It is
- * called in the middle of a change, and must not use the keyspace. Cells are given by their
- * addresses.
+ * An index that a replica derives from all values of one type. The keyspace notifies the index of
+ * every change to such a value's cell, including an undo. So snapshots, slot moves and transactions
+ * need no code for the index. The methods are called in the middle of a change, and must not use
+ * the keyspace. Cells are given by their addresses.
  */
 @NullMarked
 public interface TypeIndex {
@@ -24,8 +24,8 @@ public interface TypeIndex {
   }
 
   /**
-   * The number of keys, in any database, that have links to other keys and whose name has the hash
-   * in {@code access}; see {@code KeyHashes}.
+   * Counts the keys that have links to other keys, in all databases. Only keys whose name has the
+   * hash in {@code access} are counted; see {@code KeyHashes}.
    */
   default int linkedKeys(int access) {
     return 0;

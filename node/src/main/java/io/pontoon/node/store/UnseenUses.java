@@ -6,10 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tracks the last time at which keys may have been used without this replica's knowledge, because
- * another replica or group served their reads. Clients delete keys based on idle time, so a replica
- * never reports a key as idle since before that time. Eviction still ranks keys by the uses that
- * the replica has seen. Times are in ms of log time. Not replicated.
+ * Tracks when keys may last have been used without this replica's knowledge. That happens while
+ * another replica or another group serves their reads. Clients delete keys based on idle time, so a
+ * reported idle time must never include such a period. Eviction ignores this class, and ranks keys
+ * by the uses that the replica has seen. Times are in ms of log time. The state is not replicated.
  */
 @NullMarked
 public final class UnseenUses {
@@ -66,8 +66,9 @@ public final class UnseenUses {
   }
 
   /**
-   * The number of seconds for which this replica has seen every use of the key, which is the
-   * longest idle time that it may report.
+   * The longest idle time that this replica may report for the key, in seconds. It is the time
+   * since the key may last have been used elsewhere. There is no limit if RESTORE has set the key's
+   * idle time since then.
    */
   public long knownSeconds(byte[] key, int slot, long now) {
     long since = Math.max(ofAllKeys, bySlot.length == 0 ? 0 : bySlot[slot % SLOT_CLASSES]);

@@ -36,8 +36,8 @@ public final class VectorGraphs implements TypeIndex {
     void changed(int slot, long id, int number);
 
     /**
-     * Called when any element of the set with this ID may have changed, or may change without
-     * notice.
+     * Called when the graph of the set with this ID can no longer be trusted. Any element may have
+     * changed, or may change later without a call of {@link #changed}.
      */
     void replaced(long id);
   }
@@ -53,7 +53,10 @@ public final class VectorGraphs implements TypeIndex {
     return (VectorGraphs) keyspace.writer().indexes().of(ValueType.VECTOR_SET);
   }
 
-  /** The keeper of the graphs; null until the next tick of a replica that serves the keyspace. */
+  /**
+   * The keeper of the graphs, or null. The replica that serves the keyspace sets the keeper at its
+   * next tick.
+   */
   public @Nullable Keeper keeper() {
     return keeper;
   }
@@ -128,8 +131,8 @@ public final class VectorGraphs implements TypeIndex {
   }
 
   /**
-   * Visits the queued large sets whose slots have arrived completely, and removes them from the
-   * queue.
+   * Visits the queued vector sets that need a graph, and removes them from the queue. A set whose
+   * slot is still moving to this group is skipped, and stays queued.
    */
   public void takeArrived(Keyspace keyspace, LongConsumer entries) {
     if (!arrived.isEmpty()) {

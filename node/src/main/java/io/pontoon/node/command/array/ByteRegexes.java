@@ -8,8 +8,8 @@ import io.pontoon.node.store.json.text.Slice;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Compiles and runs the regular expressions of one command. Together they must stay within that
- * command's limits on heap and time.
+ * Compiles and runs the regular expressions of one command. All expressions share the command's
+ * limits on heap and time.
  */
 @NullMarked
 final class ByteRegexes {

@@ -44,7 +44,8 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
       return null;
     }
     String text = new String(value, 0, length, ISO_8859_1);
-    // An exponent of four digits makes the parser compute with thousands of digits.
+    // A number with a four-digit exponent is slow to parse, because the parser computes with
+    // thousands of digits. Such a number is charged extra.
     int mark = Math.max(text.lastIndexOf('e'), text.lastIndexOf('E'));
     boolean mayBeHuge =
         mark > 0
@@ -65,8 +66,9 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
   }
 
   /**
-   * Returns the number as Redis would read it back. Redis stores a decimal as a double if that
-   * double's two lowest bits are 0 and it prints as the same text.
+   * Returns the number as Redis would read it back from an array. Redis stores some decimals as
+   * doubles, which rounds them. It does so if the double's two lowest bits are 0, and the double
+   * prints as the original text.
    */
   private static ExtendedFloat asStored(ExtendedFloat number, String text) {
     double rounded = Math.scalb(number.mantissa().doubleValue(), number.exponent());

@@ -27,8 +27,8 @@ final class SparseArray {
   static final long END = -1;
 
   /**
-   * The record number that all indexes from this value up share. Such a record stores its real
-   * index in front of its value.
+   * The highest record number. All array indexes from this value up use it as their record number.
+   * Each of those records stores its real index in front of the element's value.
    */
   private static final long HUGE = 1L << 52;
 

@@ -23,8 +23,9 @@ final class BloomCommands {
   static final String NOT_FOUND = "ERR not found";
 
   /**
-   * The number of bit probes that count as one element against a command's limit. It is high
-   * because most lookups in a layer end after two probes.
+   * A command may examine only a limited number of elements, and this many bit probes count as one
+   * element. The limit is checked for the worst case, but most lookups in a layer end after two
+   * probes. So the ratio is generous.
    */
   private static final int PROBES_PER_ELEMENT = 8;
 

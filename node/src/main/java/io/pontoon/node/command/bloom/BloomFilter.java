@@ -29,8 +29,9 @@ final class BloomFilter {
   private static final long HASH_SEED = 0xc6a4a7935bd1e995L;
 
   /**
-   * The filter caches all page addresses if a command makes at least one probe per this many pages.
-   * With fewer probes, looking up each page is cheaper than building the cache.
+   * Decides when a command caches the addresses of all pages of the filter. It caches them if its
+   * number of probes times this constant reaches the number of pages. With fewer probes, separate
+   * lookups are cheaper than building the cache.
    */
   private static final int PAGES_OF_PROBE = 8;
 

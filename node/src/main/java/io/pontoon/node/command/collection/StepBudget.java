@@ -6,8 +6,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Counts {@link Work} whose amount is not known beforehand. Throws a {@link Rejection} when the
- * work exceeds the limit on the elements that one command may examine.
+ * Counts {@link Work} whose amount is not known beforehand. A command may examine only a limited
+ * number of elements, and the steps count against that limit. Exceeding the limit throws a {@link
+ * Rejection}.
  */
 @NullMarked
 public final class StepBudget implements LongConsumer {

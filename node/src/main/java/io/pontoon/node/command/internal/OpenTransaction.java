@@ -25,8 +25,8 @@ final class OpenTransaction implements Transactions.Open {
   private static final long BYTES_MAX = 1 << 30;
 
   /**
-   * The most bytes that the transaction may add while memory is full. Like a script in Redis, it is
-   * not stopped as soon as memory is full.
+   * The most bytes by which the transaction may grow while memory is full. Some growth is allowed
+   * because Redis also lets a running script continue when memory fills up.
    */
   private static final long GROWTH_OVER_MEMORY_MAX = 64 << 20;
 

@@ -17,9 +17,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReplayedScript {
   /**
-   * A flag of a recorded call. On a command it means that the command could access all keys. On a
-   * PUBLISH it means that the group posted the message itself, instead of returning it to the
-   * router.
+   * A flag of a recorded call, with two meanings. For PUBLISH, it means that the group posted the
+   * message itself instead of returning it to the router. For any other command, it means that the
+   * command was allowed to access all keys.
    */
   static final int WHOLE_GROUP = CommandCodec.ROUGHLY;
 

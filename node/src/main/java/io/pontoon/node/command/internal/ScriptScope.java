@@ -26,15 +26,16 @@ final class ScriptScope {
   static final long STEPS = 2_000_000;
 
   /**
-   * The budget in steps of a transaction with scripts, or of a plain script: one that uses only its
-   * declared keys and has no unbounded loop.
+   * The budget in steps of a transaction that contains scripts, and also of a plain script. A plain
+   * script uses only its declared keys, and has no unbounded loop.
    */
   static final long STEPS_LONG = 5 * STEPS;
 
   /**
-   * The budget in steps of a plain script (see {@link #STEPS_LONG}) that cannot be refused and
-   * retried, because the client's later commands would overtake it. The limit only stops a script
-   * that abuses a library function, after about the five seconds at which Redis reports BUSY.
+   * The budget in steps of a plain script (see {@link #STEPS_LONG}) that must not be refused. If
+   * such a script were refused and retried, the client's later commands would run before it. So the
+   * budget is very high, and stops only a script that abuses a library function. It lasts about
+   * five seconds, the time after which Redis reports BUSY.
    */
   static final long STEPS_OVERTAKEN = 500 * STEPS;
 
@@ -45,8 +46,8 @@ final class ScriptScope {
   private static final long STEPS_LEAST = 50_000;
 
   /**
-   * The estimated steps for matching a channel against subscribed patterns are divided by this,
-   * because the estimate is far above the usual cost.
+   * Divides the estimated cost of matching a channel against the subscribed patterns, before the
+   * cost is charged to the budget. The estimate is far above the usual cost.
    */
   private static final int MATCH_STEPS_OF_STEP = 256;
 
@@ -126,8 +127,9 @@ final class ScriptScope {
   }
 
   /**
-   * Adds a script's recorded counters, {@code counted}, to the {@link #totals} from {@code before}
-   * it, as if the script had run on this replica.
+   * Updates the counters as if a replayed script had run on this replica. {@code before} holds the
+   * {@link #totals} from before the script, and {@code counted} holds the amounts that the leader
+   * has recorded for it.
    */
   void count(Execution script, ScriptEffects.Totals before, ScriptEffects.Totals counted) {
     budget = -(before.spent() + counted.spent());
@@ -150,8 +152,9 @@ final class ScriptScope {
   }
 
   /**
-   * The slot that stores the subscriptions to a published message's channel. It is one fixed slot,
-   * except for a shard channel if {@code bySlot} is set.
+   * The slot that stores the subscriptions to the channel of a published message. Ordinary channels
+   * all use one fixed slot. If {@code bySlot} is set, a shard channel uses the hash slot of its
+   * name.
    */
   static int homeOf(CommandSpec spec, Args args, boolean bySlot) {
     return bySlot && spec.hasShardChannels()
@@ -219,8 +222,8 @@ final class ScriptScope {
   }
 
   /**
-   * Ends one slice of a long script. Returns {@code refusal}, or a new refusal if the script has
-   * finished with a reply that is too long.
+   * Ends one slice of a long script. Returns {@code refusal} unchanged, with one exception: if the
+   * script has finished but its reply is too long, the result is {@code OVER_BUDGET}.
    */
   @Nullable ScriptRefusal endSlice(@Nullable ScriptRefusal refusal) {
     advanceClock();

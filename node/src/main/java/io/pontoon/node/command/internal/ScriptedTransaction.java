@@ -57,8 +57,8 @@ final class ScriptedTransaction {
   }
 
   /**
-   * Whether any command may need more memory. Scripts are skipped, because they check the memory
-   * limit themselves.
+   * Whether any command of the transaction may need more memory. Scripts are skipped, because they
+   * check the memory limit themselves.
    */
   private boolean grows(Args args) {
     for (int i = compound.firstCommand(args); i < args.count(); i++) {
@@ -118,10 +118,12 @@ final class ScriptedTransaction {
   }
 
   /**
-   * Delivers the message of a queued PUBLISH, or returns it for the router to publish. From cluster
-   * version 9, the group delivers a shard channel's message even if the slot of the ordinary
-   * channels has just moved away. Otherwise a later message for the same shard channel could
-   * overtake this one.
+   * Executes a PUBLISH that was queued in the transaction. The group delivers the message if it
+   * stores the channel's subscriptions. Otherwise it returns the message for the router to publish.
+   *
+   * <p>Before cluster version 9, the group also had to own the slot of the ordinary channels to
+   * deliver a shard channel's message. When that slot moved away, a later message for the same
+   * shard channel could overtake the returned one.
    */
   private static @Nullable ScriptRefusal publish(
       Execution each, int flags, ScriptScope scope, int place) {

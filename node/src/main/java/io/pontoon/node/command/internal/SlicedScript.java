@@ -38,8 +38,8 @@ final class SlicedScript {
   private long time;
 
   /**
-   * Whether all keys are kept from expiring while the script runs. Before cluster version 7, the
-   * keys that the script has not used yet do expire.
+   * Whether no key expires for the script while it runs. This is true from cluster version 7. In
+   * earlier versions, a key could expire until the script first used it.
    */
   private boolean holdsExpiringKeys;
 
@@ -90,8 +90,9 @@ final class SlicedScript {
   }
 
   /**
-   * Whether a key, or a field of it, has expired since the script began. The script may still use
-   * it, so other commands wait for the script before they treat the key as expired.
+   * Whether a key, or one of its fields, has expired since the script began. The script still sees
+   * such a key as alive. So other commands must wait for the script before they treat the key as
+   * expired.
    */
   private boolean hasExpired(Keyspace keyspace, byte[] key, int offset, int length, long now) {
     if (keyspace.expiry().nextExpiryHint() >= now) {
@@ -132,12 +133,13 @@ final class SlicedScript {
       return x.transactions.lock(part, key, offset, length);
     }
     if (x.now > time && x.keyspace.expiry().nextExpiryHint() < x.now) {
-      // Other commands may have seen an unlocked key as expired, so the script must not revive it.
+      // The key was not locked until now, so other commands may have seen it as expired. Remove it,
+      // or the script would see it as alive again.
       x.changes.removeExpired(key, offset, length, EXPIRED_FIELDS_MAX);
     }
     boolean isLocked = x.transactions.lock(part, key, offset, length);
     if (part.keys().isEverything()) {
-      time = x.now; // all keys are locked, so none may be revived
+      time = x.now; // so that expired keys stay expired
     }
     return isLocked;
   }

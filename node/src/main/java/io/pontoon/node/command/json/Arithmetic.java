@@ -26,8 +26,8 @@ enum Arithmetic {
     /** Integers of 2^63 and above are computed exactly, as in Redis's arrays of integers. */
     UNSIGNED,
     /**
-     * A result of 2^63 or more is computed exactly only if an operand is in that range too, as in
-     * release 0.5.0.
+     * The rule of release 0.5.0. A result of 2^63 or more is computed exactly only if one of the
+     * operands is also 2^63 or more.
      */
     AS_OPERANDS
   }

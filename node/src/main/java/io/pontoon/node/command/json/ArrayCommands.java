@@ -68,7 +68,8 @@ final class ArrayCommands {
   /** JSON.ARRPOP key [FORMAT format] [path [index]]. */
   private static void pop(JsonCall call) {
     Args args = call.x.args;
-    // Release 0.5.0 treats the word FORMAT as a legacy path if an index follows it.
+    // In release 0.5.0, "FORMAT" followed by a number is not the option. It is read as a legacy
+    // path and an array index.
     boolean namesFormat =
         call.hasFormats
             && args.count() > 2

@@ -53,8 +53,8 @@ final class JsonCall {
   final JsonBudget budget;
 
   /**
-   * Whether replies match those of Redis 8. They match release 0.5.0 instead at cluster version 8,
-   * or if the cluster reports its version as Redis 7.4.
+   * Whether replies match those of Redis 8. If false, they match those of Pontoon 0.5.0. It is
+   * false at cluster version 8, and if the cluster reports its version as Redis 7.4.
    */
   final boolean repliesAsRedis8;
 
@@ -84,8 +84,9 @@ final class JsonCall {
   }
 
   /**
-   * The bytes of heap that a command may use in addition to its arguments. The total may be three
-   * fifths of a node's heap, which is 1.5 times the replicated heap limit for one uploaded command.
+   * The bytes of heap that a command may use in addition to its arguments. With its arguments, a
+   * command may use 1.5 times the replicated heap limit for one uploaded command. That comes to
+   * three fifths of a node's heap.
    */
   static long heapLeft(Execution x) {
     long uploadMax = x.limits.elementMax();
@@ -297,8 +298,9 @@ final class JsonCall {
 
   /**
    * Edits each match of the path for which {@code suits} holds. For a JSONPath, the reply is an
-   * array with nil for the other matches. For a legacy path, it is the reply of the last edit, or
-   * an error that ends with {@code otherwise} if nothing was edited.
+   * array with one item for each match, and nil for a match that was not edited. For a legacy path,
+   * only the last edit's reply is sent. If a legacy path edits nothing, the reply is an error whose
+   * text ends with {@code otherwise}.
    */
   void editEach(
       JsonPath path, Predicate<JsonNode> suits, String otherwise, Consumer<JsonNode> each) {

@@ -104,8 +104,8 @@ final class JsonGet {
   }
 
   /**
-   * Writes the reply for FORMAT EXPAND or EXPAND1. Each path gets an array of its matches, even a
-   * legacy or invalid path.
+   * Writes the reply for FORMAT EXPAND or EXPAND1. The reply has one array of matches for each
+   * path, including legacy paths. The array of an invalid path is empty.
    */
   private void replyExpanded(JsonNode root) {
     call.reply.array(paths.size());

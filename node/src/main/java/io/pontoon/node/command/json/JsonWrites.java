@@ -164,8 +164,8 @@ final class JsonWrites {
       return create(call, path, value);
     }
     JsonDocument document = earlier == null ? call.open(entry) : earlier;
-    // Redis validates a path against the stored document, so an earlier triple cannot make it an
-    // error.
+    // An earlier triple may have removed what this path matches. Redis validates each path against
+    // the stored document, so that case is not an error.
     boolean onlyReplaces =
         call.repliesAsRedis8
             && earlier != null

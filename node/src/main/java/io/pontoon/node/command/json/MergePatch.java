@@ -23,8 +23,8 @@ final class MergePatch {
   }
 
   /**
-   * Applies the patch. The depth is checked only once, because every container of the patch ends up
-   * in the target.
+   * Applies the patch. Every array and object of the patch ends up in the target. So the resulting
+   * nesting depth is known in advance, and one check of it is enough.
    */
   void applyTo(JsonNode target) {
     JsonText.checkDepth(target.depth() + depth);

@@ -63,8 +63,9 @@ final class Compaction {
   }
 
   /**
-   * Refuses a sample that may change a rule's destination series, unless a router has planned the
-   * command as a transaction.
+   * Checks whether a sample at this time may change the destination series of a rule. If so, the
+   * command is refused, because the destination may be in another group. A command that a router
+   * has planned as a transaction is never refused.
    */
   void checkReach(Execution x, long time) {
     if (!x.script.isPlanned() && hasRules() && (series.isImporting() || !staysOpen(time))) {
@@ -134,8 +135,9 @@ final class Compaction {
   }
 
   /**
-   * Like {@link #changed(long)}, for one rule. {@code then} holds the bucket's {@link Surroundings}
-   * at the time of the change; if it is null, they are read from the series now.
+   * Like {@link #changed(long)}, for one rule. {@code then} holds the {@link Surroundings} that the
+   * bucket had when it changed. If {@code then} is null, the surroundings are read from the series
+   * now.
    */
   void changed(Rule rule, long time, @Nullable Surroundings then) {
     if (time >= openBucket(rule)) {
@@ -162,8 +164,8 @@ final class Compaction {
   }
 
   /**
-   * Rejects a deletion in a bucket that has lost samples to the retention, because it cannot be
-   * recomputed.
+   * Rejects a deletion that begins in a bucket whose start is outside the retention. Such a bucket
+   * may have lost samples, so its result cannot be recomputed.
    */
   void checkDeletion(long from) {
     if (links.rules.stream().anyMatch(rule -> rule.buckets.start(from) < series.retainedFrom())) {
@@ -250,8 +252,9 @@ final class Compaction {
   }
 
   /**
-   * Runs {@code own}, which writes a sample's reply. For a command that a router has planned, wraps
-   * that reply in an array with the changes that the router must apply to the destination series.
+   * Runs {@code own}, which writes the reply for a sample. If a router has planned the command, the
+   * sample's reply becomes the first item of an array. The other items are the changes that the
+   * router must apply to the destination series.
    */
   void reply(Execution x, Runnable own) {
     assert x.script.isPlanned() || changes.isEmpty();

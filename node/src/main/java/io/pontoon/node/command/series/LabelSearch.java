@@ -126,7 +126,8 @@ final class LabelSearch {
             .min(Map.Entry.comparingByValue())
             .orElseThrow();
     long candidates = narrowest.getValue();
-    // Each slice lists all candidates again, so its work limit is at least their number.
+    // Each slice has to list all candidate series again. So a slice's work limit is at least the
+    // number of candidates.
     long allowance = cursor == null ? Long.MAX_VALUE : Math.max(SLICE_ELEMENTS, candidates);
     long most = cursor == null ? candidates : allowance / ELEMENTS_OF_SERIES;
     SeriesCall.afford(x, SAMPLES_OF_SERIES * Math.min(most, candidates));

@@ -45,7 +45,8 @@ final class RangeScan {
   private int count;
 
   // The last two numeric samples that the scan has passed, in time order. They are usually the
-  // neighbors of an empty bucket, which a search would find only by decoding two blocks.
+  // samples on either side of an empty bucket. Keeping them saves a search, which would decode two
+  // blocks.
   private @Nullable Sample earlier;
   private @Nullable Sample later;
 
@@ -167,8 +168,9 @@ final class RangeScan {
   }
 
   /**
-   * Reports the empty buckets after the current one, up to the bucket of {@code until}. With TWA,
-   * it reports only buckets between two samples of the series, which may be outside the range.
+   * Reports the empty buckets after the current bucket, up to the bucket of {@code until}. TWA
+   * interpolates, so it reports an empty bucket only if the series has a sample on each side of the
+   * bucket. Those two samples may be outside the query's range.
    */
   private void fill(long until) {
     if (!query.reportsEmpty) {
@@ -221,8 +223,8 @@ final class RangeScan {
     if (outermost == null || inner == null) {
       return Double.NaN;
     }
-    // As in Redis, the series' first or last value extends outwards by half the distance to its
-    // neighboring sample.
+    // The bucket lies beyond the series' first or last sample. As in Redis, it gets that sample's
+    // value if it is nearer than half the gap between that sample and its neighbor.
     long distance = before == null ? outermost.time() - end : start - outermost.time();
     return distance < Math.abs(outermost.time() - inner.time()) / 2
         ? outermost.value()
@@ -239,8 +241,9 @@ final class RangeScan {
   }
 
   /**
-   * For TWA, the nearest numeric sample before or after a sample's bucket. Before cluster version
-   * 10, it may be a sample within the bucket that a filter has dropped.
+   * For TWA, the nearest numeric sample before or after the bucket that contains {@code time}.
+   * Before cluster version 10, the search began at {@code time} instead of the bucket's edge. It
+   * could then find a sample inside the bucket that a filter had dropped.
    */
   private @Nullable Sample outside(long time, boolean isBefore) {
     long limit = isBefore ? edge(time, false) : Math.min(buckets.last(time), query.to);

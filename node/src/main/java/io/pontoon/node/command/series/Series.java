@@ -38,8 +38,8 @@ final class Series {
   static final int BLOCK_SAMPLES = 512;
 
   /**
-   * A small CHUNK_SIZE is ignored once a series has this many blocks, because each new block copies
-   * the root of the block map.
+   * Once a series has this many blocks, new blocks ignore CHUNK_SIZE and get the maximum size. Each
+   * new block copies the root of the block map, so many small blocks would make writes slow.
    */
   private static final int SMALL_BLOCKS_MAX = 4096;
 
@@ -65,9 +65,9 @@ final class Series {
   SeriesOptions options;
 
   /**
-   * Samples up to this time belong to an import, which appends them after restoring the start of a
-   * long series. They bypass compaction rules and IGNORE, which the source server has already
-   * applied.
+   * Samples up to this time belong to an import. An import restores the start of a long series, and
+   * then appends the remaining samples. Those samples bypass compaction rules and IGNORE, because
+   * the source server has already applied both.
    */
   long importedUntil;
 
@@ -85,8 +85,8 @@ final class Series {
   private @Nullable Map<Long, Samples> buffered;
 
   /**
-   * The number of times that dropping old blocks was postponed until {@link #save}. {@link
-   * #trimmedBefore} is the earliest retained time at the last of them.
+   * How often the dropping of blocks outside the retention has been postponed until {@link #save}.
+   * The blocks that end before {@link #trimmedBefore} are dropped then.
    */
   private int trims;
 

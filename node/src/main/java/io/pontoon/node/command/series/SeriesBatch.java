@@ -19,8 +19,8 @@ final class SeriesBatch {
   private final List<StaleBuckets> stale;
 
   /**
-   * The number of samples that were decoded for the previous out-of-order sample. They are charged
-   * to the command's budget with the next out-of-order sample.
+   * The number of samples that were decoded since the previous out-of-order sample began. This work
+   * is charged to the command's budget when the next out-of-order sample is added.
    */
   private long decoded;
 
@@ -64,7 +64,7 @@ final class SeriesBatch {
     for (StaleBuckets each : buckets) {
       each.beforeAppend(time);
     }
-    decoded = unpaid; // stale buckets are charged in advance
+    decoded = unpaid; // beforeLate has charged for this decoding
     series.put(time, value, DuplicatePolicy.LAST);
   }
 

@@ -47,9 +47,9 @@ final class SeriesCall {
   }
 
   /**
-   * Like {@link #guarded}, for an internal command that decodes all its arguments first. The
-   * wrapper adds the command's work to the log entry's budget, because the caller does that only
-   * for client commands.
+   * Like {@link #guarded}, for an internal command. The handler must decode all its arguments
+   * before it changes anything. The wrapper also adds the handler's work to the log entry's budget,
+   * which happens automatically only for client commands.
    */
   static CommandFunction internal(CommandFunction handler) {
     CommandFunction guarded = guarded(handler);

@@ -44,8 +44,9 @@ final class SeriesReads {
   private final Series series;
 
   /**
-   * The compaction links that the router has looked up: those of the source series for LATEST, and
-   * this series' valid links for TS.INFO. Null if the router has supplied none.
+   * The compaction links that the router has looked up and sent with the command; null if it has
+   * sent none. For the option LATEST, they are the links of the source series. For TS.INFO, they
+   * are the links of this series that are still valid.
    */
   private final @Nullable Links resolved;
 

@@ -61,8 +61,8 @@ public final class SeriesType implements ModuleDataType {
     binder.bind("ts.incrby", guarded(x -> SeriesWrites.increment(x, 1)));
     binder.bind("ts.decrby", guarded(x -> SeriesWrites.increment(x, -1)));
     binder.bind("ts.del", guarded(SeriesWrites::delete));
-    // Rules are created only under a transaction's locks, so a series never gains a rule while a
-    // pipeline has reserved its key.
+    // These commands always go back to the router, which runs them as a transaction with locks. So
+    // a series cannot gain a rule while a pipeline has reserved its key.
     binder.bind("ts.createrule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     binder.bind("ts.deleterule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     SeriesReads.COMMANDS.forEach(
@@ -143,8 +143,8 @@ public final class SeriesType implements ModuleDataType {
       throw new TooLargeException(tooLarge.reply());
     }
     if (in.encoding() < SeriesDump.WITH_NAN) {
-      // The DUMP of an old Redis includes rules, which RESTORE drops. Imports keep their rules,
-      // because they use the newest encoding.
+      // An old Redis includes compaction rules in a DUMP, but RESTORE must drop them. Imports use
+      // the newest encoding, so they skip this branch and keep their rules.
       dump.links = new Links();
     }
     PackedSamples samples = new PackedSamples();

@@ -211,8 +211,8 @@ final class SeriesWrites {
   }
 
   /**
-   * The compaction rules that a sample at this time affects, or null. Refuses the command if it may
-   * change a rule's destination series and no router has planned it as a transaction.
+   * The compaction rules that a sample at this time affects; null if there are none. May refuse the
+   * command; see {@link Compaction#checkReach}.
    */
   private static @Nullable Compaction rules(Execution x, Series series, long time) {
     Compaction rules = Compaction.ifAny(series);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class StaleBuckets {
   private static final class Bucket {
     /**
-     * The bucket's neighboring samples and retention limit at its last change; null while all of
-     * its out-of-order samples were rejected.
+     * The bucket's neighboring samples and the retention limit, as they were at the bucket's last
+     * change. Null if the bucket has not changed, because every sample for it was rejected.
      */
     @Nullable Surroundings surroundings;
   }
@@ -33,8 +33,9 @@ final class StaleBuckets {
   private final Map<Long, Bucket> buckets = new LinkedHashMap<>();
 
   /**
-   * The start of the bucket that changed last. Its {@link Surroundings} can still be read from the
-   * series, because nothing else has changed since.
+   * The start of the bucket that the previous sample changed, or {@link Rule#NONE} if that sample
+   * was appended. Further samples in the same bucket leave its {@link Surroundings} unchanged, so
+   * those are not read again.
    */
   private long current = Rule.NONE;
 

@@ -72,8 +72,8 @@ final class Centroids {
     swap((low + high) / 2, high);
     double pivot = means[high];
     int boundary = low;
-    // If the pivot equals the element before the range, no element here is smaller, so the scan is
-    // skipped.
+    // No element of the range is smaller than the element before the range. If the pivot equals
+    // that element, the scan would find nothing to move, so it is skipped.
     if (low == 0 || means[low - 1] < pivot) {
       comparisonsLeft -= high - low;
       for (int i = low; i < high; i++) {

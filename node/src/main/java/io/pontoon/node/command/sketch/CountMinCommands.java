@@ -21,8 +21,8 @@ final class CountMinCommands {
   private static final String BAD_NUMBER = "CMS: Cannot parse number";
 
   /**
-   * The cost in steps of opening one source sketch of a merge. It also limits the number of
-   * sources, and so the heap that they take.
+   * The cost in steps of opening one source sketch of a merge. Because a command's steps are
+   * limited, this cost also bounds the number of sources and their heap use.
    */
   private static final int STEPS_OF_SOURCE = 2_500;
 

@@ -218,8 +218,8 @@ final class CuckooCommands {
     long budget = stepsLeft(x);
     checkLookUps(x, CuckooFilter.header(value), 1);
     CuckooFilter filter = new CuckooFilter(value);
-    // Compacting is optional, so it gets a quarter of the budget and leaves the rest to later
-    // commands of a transaction.
+    // A removal may compact the filter, which is optional. So it gets only a quarter of the budget,
+    // and the rest remains for later commands of the same transaction.
     boolean isRemoved = filter.remove(CuckooFilter.hash(x.args, 1), budget / 4);
     finish(x, value, budget - filter.steps(), isRemoved);
     x.reply.bool(isRemoved);

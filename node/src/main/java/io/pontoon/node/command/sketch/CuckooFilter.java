@@ -20,7 +20,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CuckooFilter {
-  // Indexes of the stored fields, in the order of CuckooHeader. Only these three fields change.
+  // The indexes of three stored fields, which are in the same order as in CuckooHeader. The other
+  // fields never change.
   private static final int ITEMS = 0;
   private static final int DELETES = 2;
   private static final int LAYERS = 3;
@@ -294,8 +295,9 @@ final class CuckooFilter {
   }
 
   /**
-   * Moves a fingerprint to an older layer. The bucket number can replace the hash, because it
-   * contains all bits that a smaller layer uses.
+   * Moves a fingerprint to an older layer. The item's hash is unknown, so its bucket number is used
+   * instead. That works because an older layer is no larger, and so needs no more bits of the hash
+   * than the bucket number has.
    */
   private boolean moveBelow(int layer, int slot, int bucketNumber) {
     int fingerprint = value.getByte(slot);

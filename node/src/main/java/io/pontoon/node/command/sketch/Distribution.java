@@ -139,8 +139,8 @@ final class Distribution {
   }
 
   /**
-   * For a value beyond the first or last centroid, the fraction of all observations between the
-   * value and {@code extreme}, which is the minimum or the maximum.
+   * The fraction of all observations that are between {@code value} and {@code extreme}, which is
+   * the minimum or the maximum. The value must be between that extreme and the nearest centroid.
    */
   private double tail(double value, double extreme, int centroid) {
     double passed = position(value, extreme, means[centroid]) * (half(centroid) - 1);

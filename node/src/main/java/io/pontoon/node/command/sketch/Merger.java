@@ -23,12 +23,16 @@ interface Merger {
 
   void add(SketchValue source, long word);
 
-  /** Merges a state that {@link #export} has returned in another group into the result. */
+  /**
+   * Merges a source from another group into the result. {@code state} is what {@link #export} has
+   * returned in that group.
+   */
   void add(ByteBuffer state);
 
   /**
-   * Encodes a source sketch, to be sent to the group that owns the destination. Returns no bytes if
-   * the state that is returned for a later source will include this source.
+   * Encodes a source sketch, to be sent to the group that owns the destination. An implementation
+   * may instead combine the sources. It then returns no bytes for each source but the last, and the
+   * combined state for the last.
    */
   byte[] export(SketchValue source, long word, boolean isLast);
 

@@ -61,7 +61,10 @@ enum SketchKind {
     return Checks.present(find(x, i), missing);
   }
 
-  /** Like {@link #open}, for a key that a transaction holds, and that may have expired since. */
+  /**
+   * Like {@link #open}, but also finds a key that has expired. Use it for a key that a transaction
+   * has locked, because the key may have expired after it was locked.
+   */
   SketchValue openHeld(Execution x, int i) {
     long entry =
         x.keyspace.find(x.args.array(), x.args.offset(i), x.args.length(i), Long.MIN_VALUE);

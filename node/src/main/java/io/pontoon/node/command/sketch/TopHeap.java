@@ -32,8 +32,8 @@ final class TopHeap {
   private static final int LONGEST = 3;
 
   /**
-   * The field that caches the lowest count in the heap. Most items have a lower count still, so
-   * they are rejected without reading a page of the heap.
+   * The index of the field that caches the lowest count in the heap. Most offered items have an
+   * even lower count. The cached count rejects them without reading a page of the heap.
    */
   private static final int LEAST = 4;
 
@@ -154,8 +154,8 @@ final class TopHeap {
   }
 
   /**
-   * Moves an entry down the heap. It swaps places with a child of equal count only at its starting
-   * position.
+   * Moves an entry down the heap. In the first step, the entry also passes a child with an equal
+   * count. In later steps, it passes only children with a lower count.
    */
   private void siftDown(int first, long count) {
     for (int parent = first; 2 * parent + 1 < size; ) {

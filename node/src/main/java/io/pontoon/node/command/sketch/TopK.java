@@ -242,8 +242,9 @@ final class TopK {
   }
 
   /**
-   * As in Redis, the estimate of a listed item is 0 if its buckets have fallen below the heap's
-   * minimum count.
+   * Estimates the count of argument {@code item}, as the highest count among its buckets. As in
+   * Redis, the result is 0 if the item is in the heap but its estimate is below the heap's lowest
+   * count.
    */
   long estimate(Args args, int item) {
     int fingerprint = fingerprint(args, item);

@@ -99,8 +99,9 @@ final class TopKCommands {
   }
 
   /**
-   * Rejects the command if its worst case exceeds the limits: each item visits every row and scans
-   * the entire heap. Then prepares the sketch for these accesses.
+   * Rejects the command if its worst case exceeds the limit on work or on reply size. In the worst
+   * case, each item visits every row and scans the entire heap. If the command passes, prepares the
+   * sketch for those accesses.
    */
   private static void prepare(
       Execution x, TopK sketch, int stride, double decrements, long expelledBytes) {

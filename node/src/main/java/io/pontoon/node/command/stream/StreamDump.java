@@ -180,8 +180,8 @@ public final class StreamDump {
         });
     List<StreamConsumer> consumers = new ArrayList<>();
     groups.visit(group, consumers::add);
-    // Before Redis 8.8, every pending entry needs a consumer, so released entries get the consumer
-    // with the empty name.
+    // Formats before Redis 8.8 require a consumer for every pending entry. Entries that XNACK has
+    // released have none, so the dump assigns them to a consumer with an empty name.
     long orphans = isExtended ? 0 : groups.released(group);
     boolean addsOwner = orphans > 0 && groups.find(group, new byte[0], 0, 0) == null;
     writer.number(consumers.size() + (addsOwner ? 1 : 0));

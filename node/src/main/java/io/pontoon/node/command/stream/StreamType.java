@@ -21,8 +21,8 @@ public final class StreamType implements DataType {
   }
 
   /**
-   * Dumps the stream. The writer is not drained meanwhile, because the dump begins with a count
-   * that is filled in last.
+   * Dumps the stream. The dump begins with a count that is filled in last. So the writer must keep
+   * all bytes until the end, and is never drained.
    */
   @Override
   public boolean dump(long entry, DumpOutput to) {

@@ -29,8 +29,8 @@ final class BoundedIncrement {
       finite(BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE), 16_320);
 
   /**
-   * A finite number above every long double. It represents infinity in comparisons, which need a
-   * value with a sign.
+   * A finite number that is larger than every long double. Comparisons use it in place of infinity,
+   * because they need a signed number.
    */
   private static final ExtendedFloat BEYOND_MAX = finite(BigInteger.ONE, 16_384);
 

@@ -72,8 +72,9 @@ final class Completions {
   }
 
   /**
-   * Adds to {@code prefixes} the strings at an edit distance of 1 from the typed prefix with which
-   * a dictionary entry may begin.
+   * Adds variants of the typed prefix to {@code prefixes}. Each variant deletes, replaces or
+   * inserts one character. Only characters that a dictionary entry has at that position are tried.
+   * Returns false if the work limit is exceeded.
    */
   private boolean addNeighbors(Set<String> prefixes) {
     for (int at = 0; at < prefix.length(); at = next(prefix, at)) {

@@ -32,8 +32,8 @@ final class Texts {
   }
 
   private static char fold(char c) {
-    // Folded texts are stored, so case folding covers only the Unicode blocks for which all JDKs
-    // agree.
+    // Folded texts are stored, so every replica must fold in the same way. Folding is therefore
+    // limited to the Unicode blocks for which all JDK versions agree.
     boolean isStable = c < 0x590 || (c >= 0x1e00 && c < 0x2000) || (c >= 0xff21 && c <= 0xff3a);
     return switch (c) {
       case 'ß', 'ẞ' -> 's';

@@ -41,8 +41,8 @@ public interface DataType {
   }
 
   /**
-   * Whether other keys refer to this key by name, as compaction rules do, so that only a router can
-   * rename it.
+   * Whether other keys refer to this key by name, as compaction rules do. Renaming such a key must
+   * also update the other keys, so only a router can do it.
    */
   default boolean isLinked(Execution x, long entry) {
     return false;
@@ -52,9 +52,9 @@ public interface DataType {
   record Period(long from, long until) {}
 
   /**
-   * Whether this value {@link #isLinked}, but the command will certainly not need the other keys
-   * that the value is linked with. The answer must stay true whatever the group executes outside
-   * transactions.
+   * Whether this value is linked with other keys (see {@link #isLinked}), but the command will
+   * certainly not need those keys. A result of true must stay correct until the command is applied.
+   * Any command outside a transaction may run in between.
    *
    * @param key the index of the argument that names the value
    * @param applied the time range within which the command will be applied

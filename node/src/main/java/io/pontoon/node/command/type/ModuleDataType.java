@@ -8,9 +8,10 @@ import io.pontoon.node.store.Pages;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A type that Redis implements in a module. A stored value of such a type is never empty. It begins
- * with {@link Pages#PAGED} if and only if it has pages. A value with pages has the header that
- * {@link Pages#writeHead} writes, unless it is stored as a sorted set.
+ * A type that Redis implements in a module. A stored value of such a type has at least one byte.
+ * That first byte is {@link Pages#PAGED} if and only if the value has pages. A value with pages
+ * begins with the header that {@link Pages#writeHead} writes. Types that store their values as
+ * sorted sets are exempt from this header rule.
  */
 @NullMarked
 public interface ModuleDataType extends DataType {

@@ -72,8 +72,8 @@ public final class SparsePages {
   /**
    * Caches the addresses of all pages from now on.
    *
-   * @param countsEveryVisit whether each repeated visit to a cached page counts as work, as log
-   *     entries before cluster version 9 require
+   * @param countsEveryVisit whether a visit to a page counts as work even if the page is cached.
+   *     Log entries before cluster version 9 require this.
    */
   public void rememberAll(int count, boolean countsEveryVisit) {
     states = new long[count];
@@ -88,8 +88,9 @@ public final class SparsePages {
   }
 
   /**
-   * Loads a byte into the CPU cache if its page's address is known. The cache misses of consecutive
-   * prefetches overlap, whereas each real probe waits for the previous probe.
+   * Loads one byte of a page into the CPU cache, if the page's address is known. Prefetching
+   * several bytes in a row lets their cache misses overlap. The probes themselves cannot overlap,
+   * because each probe waits for the previous result.
    */
   public void prefetch(int page, int at) {
     long address = page < states.length ? states[page] >>> FLAG_BITS : NONE;
@@ -128,7 +129,7 @@ public final class SparsePages {
       return place;
     }
     lastPage = page;
-    if (place >= states.length) { // The value has gained pages.
+    if (place >= states.length) { // the value has grown beyond the cached pages
       states = Arrays.copyOf(states, 2 * place);
       entries = Arrays.copyOf(entries, 2 * place);
     }

@@ -46,9 +46,9 @@ public final class AttributeColumns {
   private final LinkedHashMap<String, Column> columns = new LinkedHashMap<>(0);
 
   /**
-   * Returns a field's column, sized for a vector set of {@code size} elements; null if the field
-   * has no column and none may be created. The column stays valid until {@link #COLUMNS_MAX} other
-   * columns have been opened.
+   * Returns a field's column, sized for a vector set of {@code size} elements. Returns null if the
+   * field has no column and none may be created. The least recently used column is evicted, so the
+   * result stays valid until {@link #COLUMNS_MAX} other columns have been opened.
    */
   @Nullable Column open(String field, int size, boolean mayCreate) {
     Column column = columns.get(field);

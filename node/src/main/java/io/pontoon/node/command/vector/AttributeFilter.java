@@ -16,9 +16,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compiled FILTER of one VSIM. An element without attributes, or without one of the filter's
- * fields, never matches. The work that a match is charged affects replicated state when a script
- * runs VSIM, so these charges must never change.
+ * The compiled FILTER of one VSIM. An element never matches if it has no attributes, or lacks a
+ * field that the filter uses.
+ *
+ * <p>The steps that are charged for evaluating the filter must never change. When a script runs
+ * VSIM, they decide whether the script exceeds its budget, which affects replicated state.
  */
 @NullMarked
 final class AttributeFilter {

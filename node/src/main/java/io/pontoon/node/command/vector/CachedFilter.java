@@ -88,8 +88,8 @@ final class CachedFilter {
   }
 
   /**
-   * Returns true for every element that passes the filter, and very rarely for one that fails,
-   * because cached summaries are hashes.
+   * Returns true for every element that passes the filter. Cached summaries are hashes and can
+   * collide, so very rarely the result is also true for an element that fails.
    */
   boolean probablyPasses(int number) {
     long result = evaluate(number);

@@ -111,8 +111,9 @@ final class DumpLinks implements AutoCloseable {
   }
 
   /**
-   * Inserts an element into the graph. The search for its neighbors also starts at the previously
-   * inserted element, which always has room for a link, so the graph stays connected.
+   * Inserts an element into the graph. The search for its neighbors starts at element 0 and at the
+   * previously inserted element. That previous element always has room for another link. So the new
+   * element gets at least one link, and the graph stays connected.
    */
   private void insert(int number, int previous) {
     Arrays.fill(beam, NO_CANDIDATE);

@@ -240,7 +240,7 @@ public final class ElementPages {
     if (graphs != null && size >= GRAPH_FROM) {
       graphs.changed(slot, id, number);
     } else if (graphs != null && size == GRAPH_FROM - 1) {
-      graphs.replaced(id); // small sets are not tracked, so start over
+      graphs.replaced(id); // the graph has missed the small set's changes
     }
   }
 

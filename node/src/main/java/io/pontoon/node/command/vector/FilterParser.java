@@ -91,7 +91,8 @@ final class FilterParser {
         return operator;
       }
     }
-    // Redis's error message quotes the text after an unknown word, so skip the word.
+    // Skip the unknown word before failing, because Redis's error message quotes only the text that
+    // follows the word.
     in.takeWhile(c -> (c < 0x80 && Character.isLetter(c)) || "+-*%/!()<>=|&".indexOf(c) >= 0);
     throw invalid();
   }

@@ -7,9 +7,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slice of a {@link SimilaritySearch}, which is the share of the search that one execution of
- * its command performs. It holds the set's current elements and a budget of steps. A command that
- * cannot be sliced is bounded only by the limit on the elements that one command may examine.
+ * One slice of a {@link SimilaritySearch}. A long search is spread over several executions of its
+ * command, and a slice is the work of one execution. The slice holds the set's current elements and
+ * a budget of steps. If the command cannot be sliced, only the per-command limit on examined
+ * elements applies.
  */
 @NullMarked
 final class SearchSlice implements LongConsumer, AutoCloseable {

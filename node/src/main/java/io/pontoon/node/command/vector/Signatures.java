@@ -24,9 +24,10 @@ final class Signatures {
   private final float[] thresholds = new float[BITS];
 
   /**
-   * Computes the threshold of each signature bit, as the mean of one component over a sample of the
-   * elements. A component that gets many bits uses a smaller sample for each bit, which spreads its
-   * thresholds over its range.
+   * Computes the threshold of each signature bit. A threshold is the mean of one vector component
+   * over a sample of the elements. At low dimensions, several bits test the same component. Each of
+   * those bits uses a different, smaller sample, so their thresholds spread over the component's
+   * range.
    */
   Signatures(ElementPages elements) {
     this.elements = elements;

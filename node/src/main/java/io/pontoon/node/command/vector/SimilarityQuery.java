@@ -11,10 +11,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * VSIM and VLINKS. Graphs differ between replicas, so a reply that may come from a graph is marked
- * as replica-specific, and counts as a fixed size against replicated limits. A script could store
- * such a reply, so searches in scripts are exact. A long search runs in slices if its router allows
- * that, and otherwise ends at the limit on the elements that one command may examine.
+ * VSIM and VLINKS. Each replica builds its own graph, so the results of a graph search can differ
+ * between replicas. Such a reply is marked as replica-specific, and counts as a fixed size against
+ * replicated limits. A script could store its results, so a search in a script is always exact.
+ *
+ * <p>A long search runs in slices if its router allows that. Otherwise the search ends at the
+ * per-command limit on examined elements.
  */
 @NullMarked
 final class SimilarityQuery {
@@ -29,8 +31,8 @@ final class SimilarityQuery {
           + " executed";
 
   /**
-   * A search within a log entry is charged at least a scan of the set divided by this number,
-   * because a replica without a graph has to scan.
+   * Sets the minimum charge for a search within a log entry: the cost of scanning the set, divided
+   * by this number. There is a minimum because a replica that has no graph must scan the set.
    */
   private static final int SEARCHES_OF_SCAN = 32;
 
@@ -163,8 +165,9 @@ final class SimilarityQuery {
   }
 
   /**
-   * Searches exactly, by comparing the query with all elements. Every replica counts the same work,
-   * which must stay as it was for old log entries.
+   * Searches exactly, by comparing the query with all elements. Every replica counts the same
+   * number of steps. That number must never change, or old log entries could replay with other
+   * results.
    */
   private long[] scan(byte[] stored) {
     Rejection.unless(

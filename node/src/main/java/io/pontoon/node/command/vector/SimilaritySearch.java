@@ -10,10 +10,10 @@ import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * One replica's search of a large set, which can continue over several executions of its command.
- * It examines the candidates that the graph returns, or all elements if there is no usable graph.
- * An element that changes meanwhile is examined again, so the results are those of the set in the
- * last slice.
+ * One replica's search of a large set. The search can continue over several executions of its
+ * command, which are called slices. It examines the candidates that the graph returns, or all
+ * elements if there is no usable graph. An element that changes between slices is examined again.
+ * So the results reflect the set as it is during the last slice.
  */
 @NullMarked
 final class SimilaritySearch {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The searches of one replica that wait for their next slice. A repeated command continues the
- * oldest search that has the same parameters, so clients with equal queries may swap searches,
- * which is harmless.
+ * The searches of one replica that wait for their next slice. The router repeats a command to
+ * continue its search, and the command resumes the oldest search with the same parameters. So two
+ * clients with equal queries may resume each other's searches, which is harmless.
  */
 @NullMarked
 public final class SuspendedSearches {
@@ -19,8 +19,8 @@ public final class SuspendedSearches {
   private static final long IDLE_NANOS = 5_000_000_000L;
 
   /**
-   * The maximum number of suspended searches. It is limited because each change of a vector set
-   * visits all of them.
+   * The maximum number of suspended searches. Each change of a vector set loops over all suspended
+   * searches, so their number must be bounded.
    */
   private static final int SEARCHES_MAX = 4096;
 

@@ -162,8 +162,9 @@ final class VectorCommands {
   }
 
   /**
-   * The number of names that sort before a range bound, or with {@code isBehind} up to and
-   * including it. Appending a zero byte to the bound gives the smallest name that sorts after it.
+   * The number of element names that sort before a range bound. With {@code isBehind}, a name that
+   * equals the bound is counted too. For that, a zero byte is appended to the bound, which gives
+   * the next possible name.
    */
   private static long rank(VectorSet set, byte[] bound, boolean isBehind) {
     return set.rank(Arrays.copyOfRange(bound, 1, bound.length + (isBehind ? 1 : 0)));

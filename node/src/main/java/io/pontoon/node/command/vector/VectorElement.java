@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record VectorElement(byte[] name, byte[] stored, byte[] attributes) {
   /**
-   * The maximum length of an element's name or attributes. It is needed because a filter parses
-   * attributes on the heap, and VREM moves an entire element.
+   * The maximum length in bytes of an element's name, and of its attributes. The limit bounds two
+   * costs: a filter parses the attributes on the heap, and VREM copies an entire element.
    */
   static final int TEXT_MAX = 1 << 20;
 

@@ -72,8 +72,8 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
   }
 
   /**
-   * Reads one dumped element, and skips its links. Redis leaves the vector's range undefined unless
-   * the quantization is Q8.
+   * Reads one dumped element, and skips its graph links. The dumped range of the vector's
+   * components is used only for Q8, because Redis leaves it undefined for other quantizations.
    */
   public VectorElement readElement(ModuleInput in) {
     byte[] name = in.readString();
@@ -140,7 +140,7 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     out.writeUnsigned((long) NUMBERS + links.length);
     out.writeUnsigned(number + 1L);
     out.writeUnsigned(
-        0); // level 0 in the first format, for which Redis computes the link distances
+        0); // level 0, first format: Redis computes the link distances itself
     out.writeUnsigned(links.length);
     out.writeUnsigned(Math.max(2L * format.m(), links.length));
     for (int link : links) {

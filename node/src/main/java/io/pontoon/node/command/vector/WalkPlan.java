@@ -22,8 +22,8 @@ final class WalkPlan {
   private static final int STEPS_OF_SCANNING = 2;
 
   /**
-   * A scan may cost this multiple of the work that FILTER-EF allows a graph walk, because a scan
-   * finds every match.
+   * A filtered search may scan all elements if the scan costs at most this multiple of the graph
+   * walk that FILTER-EF allows. A scan is worth the higher cost because it finds every match.
    */
   private static final int SCAN_ALLOWANCE = 2;
 
@@ -46,7 +46,8 @@ final class WalkPlan {
     double visitSteps = QueryVector.stepsOfComparing(slice.elements, 1);
     double scan =
         size * (share * visitSteps + filterSteps + STEPS_OF_SCANNING) / (visitSteps + filterSteps);
-    // FILTER-EF counts the nodes whose links are followed, as in Redis.
+    // As in Redis, FILTER-EF limits the number of nodes whose links are followed. Each of those
+    // nodes has up to 2 M links to visit.
     double allowed = (double) terms.filterEf() * 2 * slice.elements.format().m();
     if (scan > SCAN_ALLOWANCE * allowed) {
       return new GraphQuery(count, terms.ef(), filter, false, (long) allowed, true);

@@ -53,8 +53,9 @@ final class GeoPolygon {
     double longitude = Math.toDegrees(StrictMath.atan2(sum[1], sum[0]));
     double latitude = Math.toDegrees(StrictMath.atan2(sum[2], StrictMath.hypot(sum[0], sum[1])));
     latitude = Math.clamp(latitude, -Geohash.LATITUDE_MAX, Geohash.LATITUDE_MAX);
-    // The largest differences in longitude and latitude, measured at the equator, bound the
-    // distance of any point.
+    // Find the vertices' largest differences from the centroid in longitude and in latitude. A
+    // degree is longest at the equator, so converting them at that scale gives a radius that is
+    // never too small.
     double across = 0;
     double along = 0;
     for (double[] vertex : vertices) {

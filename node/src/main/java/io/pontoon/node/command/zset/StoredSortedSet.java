@@ -58,7 +58,7 @@ final class StoredSortedSet {
     }
     x.work().addInsertion();
     beginDraft();
-    if (merge == null) { // no lookup: old entries count no such work
+    if (merge == null) { // skip the lookup, which would count as work
       draft = sets.put(draft, score, member, 0, length, x.seed);
       return;
     }

@@ -4,8 +4,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Thrown if a stored value lacks a page or is malformed. Releases up to 0.6.0 could give two values
- * the same page ID, so a page may hold any bytes. Whether it is thrown depends only on replicated
- * state.
+ * the same page ID, so that one value overwrote the other's pages. Readers must therefore expect
+ * any bytes in a page. Whether this exception is thrown depends only on replicated state.
  */
 @NullMarked
 public final class DamagedValueException extends IllegalStateException {

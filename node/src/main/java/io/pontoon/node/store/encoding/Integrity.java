@@ -3,8 +3,9 @@ package io.pontoon.node.store.encoding;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Validates what was read from a stored value. The method is not in {@link DamagedValueException},
- * because HotSpot does not inline the methods of exception classes.
+ * Validates what was read from a stored value. This is a separate class for speed: HotSpot would
+ * not inline the check if it were a method of an exception class such as {@link
+ * DamagedValueException}.
  */
 @NullMarked
 public final class Integrity {

@@ -5,10 +5,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Counts the steps of work on one keyspace that its {@link Traffic} does not show, such as
- * comparisons and pattern matching. It also reports the progress of all work, so that a lane can
- * tell other nodes during a long command that it is busy and has not failed. Owned by the
- * keyspace's lane.
+ * Counts the steps of work on one keyspace that {@link Traffic} does not count, such as comparisons
+ * and pattern matching. It also reports the progress of all work to the lane. During a long
+ * command, the lane uses those reports to tell other nodes that it is busy and has not failed.
+ * Owned by the keyspace's lane.
  */
 @NullMarked
 public final class Effort {
@@ -45,16 +45,16 @@ public final class Effort {
   }
 
   /**
-   * The running total of the counted steps. As with {@link Traffic}, decisions may depend only on
-   * its increase during one command.
+   * The running total of the counted steps. The total itself differs between replicas. So, as with
+   * {@link Traffic}, a decision may depend only on how much the total grows during one command.
    */
   public long spent() {
     return spent;
   }
 
   /**
-   * Counts steps of work, and reports them as progress. The amount must be the same on all replicas
-   * on which the command gives the same reply.
+   * Counts steps of work, and reports them as progress. Two replicas that give the same reply to a
+   * command must also count the same number of steps for it.
    */
   public void spend(long steps) {
     spent += steps;

@@ -33,8 +33,8 @@ public final class Edit {
 
   record Member(Slice name, Slice value) {}
 
-  // The value's positions in its page's text, as in JsonNode. The node itself is not kept, because
-  // it holds a copy of its page.
+  // The value's positions in its page's text, with the same meaning as in JsonNode. An edit keeps
+  // only these positions, because a JsonNode would keep a copy of the whole page on the heap.
   final int itemFrom;
   final int from;
   final int to;

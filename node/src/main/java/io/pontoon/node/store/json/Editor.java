@@ -48,8 +48,8 @@ final class Editor {
   }
 
   /**
-   * Appends a value's stored form with {@link Packer}. The copy is charged to the budget, because
-   * the output can hold one copy for each match of a path before it is moved to pages.
+   * Appends a value's stored form with {@link Packer}, and charges the copy to the budget. The
+   * charge bounds the size of the output, which can collect one copy for each match of a path.
    */
   private void pack(Slice value, ByteWriter out) {
     pages.budget.step(1 + Math.min(value.length(), Packer.INLINE_MAX) / 16);

@@ -27,8 +27,9 @@ public final class JsonNode {
   final @Nullable JsonNode parent;
 
   /**
-   * The sort key among siblings: an element's index, or a member's leaf (high bits) and position
-   * (low bits).
+   * Orders the nodes that have the same parent. For an array element, it is the index. For an
+   * object member, the high bits identify the member's leaf, and the low bits are its position in
+   * that leaf.
    */
   final long place;
 

@@ -125,8 +125,8 @@ final class LargeObject {
   }
 
   /**
-   * Removes from the index the member whose name is at {@code name} in a leaf. The caller must then
-   * call {@link #replace}.
+   * Removes a member from the name index. The member's name begins at position {@code name} of
+   * {@code text}, the content of its leaf. The caller must then call {@link #replace}.
    */
   void remove(int leaf, byte[] text, int name) {
     putInt(head, INDEX, index.remove(getInt(head, INDEX), NameIndex.entry(hash(text, name), leaf)));

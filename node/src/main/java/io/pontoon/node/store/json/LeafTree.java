@@ -21,8 +21,8 @@ final class LeafTree {
   static final int CHILD_BYTES = 2 * Integer.BYTES;
 
   /**
-   * The maximum height of the tree. It allows more leaves than a document can have, even if the
-   * branches have few children.
+   * The maximum height of the tree. No valid document reaches this height, even if its branches
+   * have few children.
    */
   static final int HEIGHT_MAX = 16;
 
@@ -132,8 +132,8 @@ final class LeafTree {
 
   private void changeBranch(
       int page, byte[] branch, int start, Scope scope, Change change, List<Child> to) {
-    // Most changes leave all child counts as they are, so the list of children is built only once a
-    // child differs.
+    // Most changes leave this branch as it is. So the new list of children is built only when the
+    // first changed child is found.
     List<Child> children = new ArrayList<>();
     List<Child> changed = new ArrayList<>(1);
     int listed = 1;

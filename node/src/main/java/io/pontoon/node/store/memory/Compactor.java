@@ -141,8 +141,8 @@ public final class Compactor {
   }
 
   /**
-   * Performs one step of choosing the slabs to evacuate. Before that, idle memory is returned to
-   * the system, because this needs no cell to move.
+   * Performs one step of choosing the slabs to evacuate. The first steps only return idle memory to
+   * the system, which is possible without moving any cell.
    */
   private void choose() {
     if (cursor == 0 && arena.releaseOne()) {

@@ -16,8 +16,8 @@ public final class NativeBytes {
   private static final int MARGIN = NativeMemory.PAGE;
 
   /**
-   * The number of leading bytes that may be overwritten when the keyspace turns these bytes into a
-   * cell in place, even if other references to them exist.
+   * The keyspace can turn these bytes into a cell without copying them. It may then overwrite this
+   * many leading bytes, even if other references to the bytes exist.
    */
   public static final int HEAD = 4 << 10;
 

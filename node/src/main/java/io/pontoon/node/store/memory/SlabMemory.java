@@ -104,7 +104,8 @@ final class SlabMemory {
     if (pages[slab] <= kept) {
       return false;
     }
-    // With huge pages enabled, the kernel would make the discarded pages resident again.
+    // Turn off huge pages for the chunk first. Otherwise the kernel would make the discarded pages
+    // resident again.
     useHugePages(slab / SLABS_OF_CHUNK, false);
     NativeMemory.discard(address(slab) + (long) kept * PAGE, SLAB - (long) kept * PAGE);
     residentPages -= pages[slab] - kept;
@@ -114,7 +115,8 @@ final class SlabMemory {
 
   /** Returns the resident pages of one idle slab to the system. */
   void coolOne() {
-    // The unused rest of the last huge page is resident too, and would otherwise never be returned.
+    // A huge page also makes slabs resident that were never handed out. Mark those slabs as warm,
+    // or their pages would never be returned to the system.
     while (fresh < end() && pages[fresh] > 0) {
       warm.push(fresh++);
     }

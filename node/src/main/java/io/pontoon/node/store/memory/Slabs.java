@@ -147,9 +147,10 @@ final class Slabs {
   }
 
   /**
-   * Begins to evacuate the emptiest slabs of a size class. It chooses enough slabs that their cells
-   * fill the holes of the remaining slabs, plus part of one new slab. Returns the number of slabs
-   * that it has examined.
+   * Begins to evacuate the emptiest slabs of a size class. The free cells of the class add up to
+   * some number of slabs, rounded up, and that many slabs are chosen. Their cells then fill the
+   * holes in the remaining slabs, plus at most one new slab. Returns the number of slabs that were
+   * examined.
    */
   int evacuateSparse(int ofClass) {
     int first = notFull[ofClass];
@@ -195,8 +196,9 @@ final class Slabs {
   }
 
   /**
-   * Ends the evacuation of a slab that still has cells, and returns the pages after its cells to
-   * the system. Returns whether that took a system call.
+   * Ends the evacuation of a slab, if it is being evacuated. Then returns the slab's pages beyond
+   * its last cell to the system. The result is true if any such page was resident, so that a system
+   * call was needed.
    */
   boolean settle(int slab) {
     if (isEvacuated[slab]) {

@@ -12,8 +12,8 @@ public final class CodeColumn {
   private final Column codes;
 
   /**
-   * Holds the complement of each block's lowest code, so that 0 is correct for a block without
-   * codes.
+   * The lowest code of each block, stored as its bitwise complement. A new element is 0, which then
+   * means the highest possible code, as is correct for a block without codes.
    */
   private final Column lows;
 

@@ -7,8 +7,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Column {
   /**
-   * The most spare elements that a resize adds, which limits how much it has to clear. Frequent
-   * resizes are cheap, because large blocks are moved by remapping pages, without a copy.
+   * The most spare elements that a resize adds. New elements must be zeroed, so this bounds the
+   * time of one resize. It makes resizes frequent, but they are cheap: a large block is moved by
+   * remapping its pages, without a copy.
    */
   private static final int SLACK_MAX = 32_768;
 
@@ -94,8 +95,8 @@ public final class Column {
 
   /**
    * Filters the first {@code count} IDs of the array in place, and returns how many remain. An ID
-   * is kept if its element is from {@code min} to {@code max}, as unsigned numbers. The elements
-   * are read in a separate loop in which nothing depends on them, so their cache misses overlap.
+   * is kept if its element is from {@code min} to {@code max}, compared as unsigned numbers. All
+   * elements are loaded before any is compared, so that the cache misses of the loads overlap.
    */
   public int retain(int[] ids, int count, long min, long max) {
     long base = address;

@@ -31,8 +31,9 @@ public final class Dictionary {
   private int firstWordWithRoom;
 
   /**
-   * Creates a dictionary. Like free cells, the rows of free IDs do not count as used memory,
-   * because new strings reuse them and no eviction could free them.
+   * Creates a dictionary. Each ID has a row in the dictionary's and the caller's columns. The rows
+   * of free IDs do not count as used memory, because new strings reuse them and no eviction could
+   * free them.
    *
    * @param rowBytes the minimum bytes per ID in the caller's columns
    */

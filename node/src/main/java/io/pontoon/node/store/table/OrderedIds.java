@@ -8,9 +8,10 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * IDs in the order of their unsigned 64-bit keys: a two-level B-tree with off-heap leaves. The
- * caller orders IDs with equal keys, by a predicate that tells whether a stored ID precedes the ID
- * that it is looking for. A position is valid until the next change.
+ * IDs in the order of their unsigned 64-bit keys, stored as a two-level B-tree with off-heap
+ * leaves. Several IDs may have the same key, and the caller decides their order. For that, it
+ * passes a predicate that tells whether a stored ID precedes the wanted ID. A position is valid
+ * until the next change.
  */
 @NullMarked
 public final class OrderedIds {
@@ -35,8 +36,9 @@ public final class OrderedIds {
   }
 
   /**
-   * The position of the first entry that has a higher key, or has this key and an ID that {@code
-   * precedes} rejects.
+   * The position of the first entry that does not sort before the wanted one. An entry sorts before
+   * it if the entry's key is lower than {@code key}. With an equal key, {@code precedes} decides
+   * from the entry's ID.
    */
   public long seek(long key, IntPredicate precedes) {
     int low = 0;

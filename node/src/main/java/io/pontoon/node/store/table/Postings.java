@@ -5,8 +5,10 @@ import io.pontoon.node.store.memory.NativeMemory;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The set of documents of each term. A term's handle is its only document, or the cell of a sorted
- * array of documents, or the cell of a directory with one of {@link WindowSets} for each window.
+ * The set of documents of each term. Each term has a handle, in one of three forms. For a single
+ * document, the handle is the document itself. For a small set, it refers to a cell with a sorted
+ * array of documents. For a large set, it refers to a directory with one {@link WindowSets} handle
+ * for each window.
  */
 @NullMarked
 public final class Postings {

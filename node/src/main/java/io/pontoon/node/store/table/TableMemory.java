@@ -146,8 +146,8 @@ public final class TableMemory {
   }
 
   /**
-   * Counts the bytes of column rows that no ID uses. They are reported as unused memory and not as
-   * data, because evicting keys does not free them; only renumbering the IDs does.
+   * Counts the bytes of column rows that no ID uses. These bytes are reported as unused memory, not
+   * as data. Evicting keys would not free them; only renumbering the IDs does.
    */
   void countIdle(long bytes) {
     idleBytes += bytes;

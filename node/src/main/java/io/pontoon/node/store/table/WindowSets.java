@@ -95,8 +95,9 @@ final class WindowSets {
   }
 
   /**
-   * Appends the members that are at least {@code from} to {@code into}, starting at index {@code
-   * filled}, with {@code first} added to each. Returns the new number of filled elements.
+   * Copies the set's members to {@code into}, starting at index {@code filled}. Members below
+   * {@code from} are skipped. Each member is an offset, and is stored with {@code first} added.
+   * Returns the new number of filled elements.
    */
   int read(long set, int first, int from, int[] into, int filled) {
     if (set == 0) {

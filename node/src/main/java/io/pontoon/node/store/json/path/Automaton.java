@@ -50,8 +50,8 @@ public final class Automaton {
   private final int[] stack;
 
   /**
-   * For each instruction, the matching step in which it was last visited. {@link #testedIn} is the
-   * same for each character class.
+   * For each instruction, the matching step in which it was last visited. Likewise, {@link
+   * #testedIn} holds the step in which each character class was last tested.
    */
   private final int[] visitedIn;
 
@@ -69,8 +69,9 @@ public final class Automaton {
   /**
    * Creates an automaton for one text.
    *
-   * @param followsUnicode whether word boundaries count the letters of all scripts, and the text
-   *     begins only at position 0; RE2/J also sees a beginning after each non-ASCII character
+   * @param followsUnicode if true, word boundaries recognize non-ASCII letters, and only position 0
+   *     counts as the beginning of the text. If false, the automaton imitates RE2/J, which also
+   *     treats the position after each non-ASCII character as a beginning.
    */
   Automaton(RegexProgram program, boolean followsUnicode) {
     this.followsUnicode = followsUnicode;

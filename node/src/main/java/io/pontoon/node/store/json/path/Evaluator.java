@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Evaluator {
   /**
-   * The recursion limit, which protects the stack. Paths without filters stay below it, but each
-   * filter can start again at the root.
+   * The recursion limit, which protects the stack. Only a path with filters can reach it, because
+   * each filter can start a nested walk from the document's root.
    */
   private static final int RECURSION_MAX = 400;
 
@@ -86,7 +86,7 @@ final class Evaluator {
     int lowest = step > 0 ? 0 : -1;
     int start = bound(range.start(), step > 0 ? 0 : size - 1, size, lowest);
     int end = bound(range.end(), step > 0 ? size : -1, size, lowest);
-    if (step > 0 && step <= 16) { // A scan beats a search for each element.
+    if (step > 0 && step <= 16) { // for small steps, one scan is faster than many lookups
       return array.forEachElement(
           start, end, each -> (each.index() - start) % step != 0 || visitor.test(each));
     }

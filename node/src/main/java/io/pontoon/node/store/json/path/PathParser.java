@@ -140,8 +140,8 @@ final class PathParser {
     if (left instanceof Query query) {
       return new Filter.Exists(query);
     }
-    // Redis treats any constant condition as true. That would be surprising for the constant false,
-    // so it stays an error.
+    // Redis treats a condition that is only a constant as true, even the constant false. Pontoon
+    // does the same for other constants, but rejects false as an error.
     if (followsRedis8 && left instanceof Literal(JsonNode value) && value.text().first() != 'f') {
       return new Filter.All(List.of());
     }

@@ -108,9 +108,9 @@ final class Regex {
   }
 
   /**
-   * Like {@link #finds}, with Redis's meaning of {@code \w}, {@code \d}, {@code \s} and {@code \b}.
-   * Those classes are slow to compile, so they are compiled only for a text in which they make a
-   * difference.
+   * Like {@link #finds}, but {@code \w}, {@code \d}, {@code \s} and {@code \b} have their Unicode
+   * meaning, as in Redis. The Unicode classes are slow to compile. So they are compiled only if the
+   * text has a character for which they differ from the ASCII classes.
    */
   boolean findsInUnicode(Slice pattern, Slice text) {
     if (UnicodeClasses.agreeWithAscii(text)) {
@@ -134,9 +134,9 @@ final class Regex {
   }
 
   /**
-   * Computes an upper bound on a pattern's length after its counted repetitions are expanded,
-   * without parsing it. A repetition that may follow a group is assumed to repeat everything before
-   * it.
+   * Computes an upper bound on a pattern's length after its counted repetitions are expanded. The
+   * pattern is not parsed, so the start of a repeated group is unknown. Such a repetition is
+   * therefore assumed to repeat the entire pattern before it.
    */
   private static long expandedLength(String pattern) {
     long length = 0;

@@ -15,8 +15,8 @@ final class UnicodeClasses {
   private static final String WORD = "\\pL\\pM\\p{Nd}\\p{Nl}\\p{Pc}";
   private static final String SPACE = "\\t-\\r\\x{85}\\pZ";
 
-  // A negated class cannot be nested in another class, so these constants list the assigned
-  // characters outside WORD and SPACE.
+  // NO_WORD and NO_SPACE list the assigned characters that are not in WORD and SPACE.
+  // They must be spelled out, because a negated class cannot be nested in another class.
   private static final String NO_WORD =
       "\\p{No}\\p{Pd}\\p{Ps}\\p{Pe}\\p{Pi}\\p{Pf}\\p{Po}\\pZ\\pC\\x{1f000}-\\x{1faff}\\pS";
   private static final String NO_SPACE =
@@ -40,8 +40,8 @@ final class UnicodeClasses {
   }
 
   /**
-   * Whether the ASCII and Unicode classes give the same result for a text. RE2/J's space class
-   * lacks one ASCII space character.
+   * Whether the ASCII and Unicode character classes give the same result for a text. The text must
+   * be ASCII. It must also have no vertical tab, which RE2/J's ASCII space class lacks.
    */
   static boolean agreeWithAscii(Slice text) {
     for (int i = text.from(); i < text.to(); i++) {
@@ -102,8 +102,9 @@ final class UnicodeClasses {
   }
 
   /**
-   * Rewrites the rest of a bracketed class. Extra alternatives add the unassigned characters, which
-   * {@code [\s\S]} must match.
+   * Rewrites a bracketed class whose opening bracket has been read. Inside brackets, the rewritten
+   * {@code \W} and {@code \S} miss the characters that Unicode has not assigned. So they are also
+   * added as alternatives outside the brackets, which lets {@code [\s\S]} match every character.
    */
   private String bracketed() {
     boolean isNegated = pattern.startsWith("^", at);

@@ -19,8 +19,8 @@ public final class BsonDecoder {
   private static final int INT64 = 18;
 
   /**
-   * The bytes of heap that are needed for each input byte. An escape takes six bytes, and the text
-   * is copied into a buffer that doubles.
+   * The worst-case bytes of heap for each input byte. One input byte can become an escape of six
+   * bytes. The output buffer needs three times its content while it doubles.
    */
   private static final int HEAP_OF_BYTE = 18;
 

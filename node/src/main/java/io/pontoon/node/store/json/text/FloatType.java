@@ -54,7 +54,8 @@ public enum FloatType {
         Slice number = new Slice(text, at, JsonText.valueEnd(text, at));
         Slice rounded = Slice.of(JsonNumbers.text(round(number, shortens && text[end] == ']')));
         budget.step(STEPS_OF_NUMBER);
-        budget.hold(3L * Math.max(0, rounded.length() - number.length())); // The buffer doubles.
+        // The output buffer needs three times its content while it doubles.
+        budget.hold(3L * Math.max(0, rounded.length() - number.length()));
         Slice.append(text, copied, at, out);
         rounded.appendTo(out);
         copied = number.to();

@@ -51,7 +51,7 @@ public final class JsonParser {
 
   private int copied;
 
-  /** The bytes of heap that the output has been charged to the budget. */
+  /** The bytes of heap that have been charged to the budget for the output buffer. */
   private int held;
 
   private JsonParser(Slice input, int lengthMax, long seed, JsonBudget budget) {

@@ -85,8 +85,8 @@ public final class MemberNames {
   void removeDuplicates(int mark, ByteWriter out, int start) {
     byte[] text = out.array();
     Arrays.sort(members, mark, count);
-    // Each distinct name becomes one entry. Its high half is the position of the name's first
-    // occurrence, and its low half that of the last.
+    // Reduce the stack to one entry for each distinct name. The entry's high half is the position
+    // of the name's first occurrence. Its low half is the position of the last occurrence.
     int unique = mark;
     for (int i = mark, run = mark, runHash = 0; i < count; i++) {
       run = i == mark || hash(i) != runHash ? unique : run;

@@ -51,8 +51,8 @@ final class RouterWarmUp {
   private static final long USED_FROM = 50_000;
 
   /**
-   * The warm-up ends after this many commands of real clients. They warm a router better, and must
-   * not share the processor with the workload.
+   * The warm-up ends once real clients have sent this many commands. Real commands warm a router
+   * better than the built-in workload, and should not compete with it for the processor.
    */
   private static final long REAL_COMMANDS_MAX = 1_000;
 

@@ -74,8 +74,8 @@ final class LocalActivity {
   }
 
   /**
-   * Returns the top-ranked clients of a loop. Only those are described, because a loop may have
-   * very many.
+   * Returns the {@code count} top-ranked clients of a loop. A loop may have very many clients, so a
+   * description is built only for the returned ones.
    */
   private static List<Report.Client> firstClients(RouterLoop loop, int count) {
     Queue<Ranked> lastFirst =

@@ -94,8 +94,8 @@ public final class Survey {
   }
 
   /**
-   * Formats a slow log entry. The log abbreviates arguments, so it cannot be determined reliably
-   * which of them the user may see. Therefore either all arguments are shown or none.
+   * Formats a slow log entry, with either all of its arguments or none. The slow log abbreviates
+   * arguments, so the router cannot check reliably which of them the user may see.
    */
   private static Map<String, Object> slow(
       Source source, SlowLog.Numbered numbered, boolean withArguments) {

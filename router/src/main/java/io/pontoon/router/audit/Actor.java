@@ -35,7 +35,10 @@ public record Actor(
     return new Actor(other, address, via, server);
   }
 
-  /** Drops the client's port, so that all connections of a host are equal. */
+  /**
+   * Returns this actor without the client's port, so that all connections from one host compare as
+   * equal.
+   */
   Actor ofHost() {
     return address != null && WITH_PORT.matcher(address).matches()
         ? new Actor(user, address.substring(0, address.lastIndexOf(':')), via, server)

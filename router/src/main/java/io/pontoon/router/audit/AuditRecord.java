@@ -92,7 +92,10 @@ public record AuditRecord(
         && (outcome == Outcome.OK || outcome == Outcome.UNKNOWN);
   }
 
-  /** Returns the key under which records like this one from {@code from} are summarized. */
+  /**
+   * Returns the key under which repeats of this record are counted in a summary. The key is this
+   * record with {@code from} as its actor, and without the command's arguments.
+   */
   AuditRecord summarized(Actor from) {
     return new AuditRecord(
         from, command == null ? null : command.withoutArguments(), outcome, reason);

@@ -20,8 +20,8 @@ public final class AuditedCommands {
   private AuditedCommands() {}
 
   /**
-   * Whether the command is audited. That includes writes without keys, since they affect all keys,
-   * a catalog or the functions.
+   * Whether the command gets an audit record. Writes that name no key are audited too, because they
+   * affect all keys, a catalog or the Lua functions.
    */
   public static boolean isAudited(CommandSpec spec) {
     return !spec.isInternal()

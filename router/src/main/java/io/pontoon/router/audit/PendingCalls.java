@@ -32,7 +32,8 @@ public final class PendingCalls {
   private static final String DISCONNECTED = "disconnected";
 
   /**
-   * One command. {@code isOnlyForDenial} means that it is recorded only if its handler denies it.
+   * One command that awaits its outcome. With {@code isOnlyForDenial}, the command gets an audit
+   * record only if its handler denies permission.
    */
   public static final class Call {
     private final Actor actor;
@@ -78,7 +79,10 @@ public final class PendingCalls {
     }
   }
 
-  /** Records the calls with the reply to their command, or to their EXEC. */
+  /**
+   * Adds the pending calls to the audit log. Their outcome is taken from this reply, which answers
+   * the single command or the enclosing EXEC or script.
+   */
   public void replied(byte[] from, int offset) {
     String error = codeOf(from, offset);
     if (error == null && !calls.isEmpty() && calls.getFirst().position != WHOLE) {
@@ -113,7 +117,10 @@ public final class PendingCalls {
     end(DISCONNECTED);
   }
 
-  /** Records each call once. {@code error} is the code with which all have failed, or null. */
+  /**
+   * Adds the pending calls to the audit log, and forgets them. {@code error} is the error code for
+   * calls that have none of their own; null means success.
+   */
   public void end(@Nullable String error) {
     calls.addAll(surplus.values());
     calls.forEach(call -> record(call, call.error != null ? call.error : error));

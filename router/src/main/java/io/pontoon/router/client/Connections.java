@@ -173,11 +173,13 @@ final class Connections implements RouterLoop.Front {
 
   /**
    * Called when the unread replies of all clients exceed {@code maxmemory-clients}. Disconnects the
-   * client of this loop that has the most unread bytes, as Redis does. If it has fewer than the
-   * average client, it is kept, because a client of another loop must have more.
+   * client of this loop that has the most unread bytes, as Redis does. That client is spared if it
+   * has fewer unread bytes than the average of all clients. The largest client must then be on
+   * another loop.
    */
   private void disconnectLargest() {
-    // CLIENT NO-EVICT is honored only up to 1.5 times the limit, so that memory cannot run out.
+    // CLIENT NO-EVICT protects a client only while all unread replies total less than 1.5 times
+    // maxmemory-clients. Otherwise protected clients could exhaust the memory.
     boolean spares =
         loop.clients().unsentBytes()
             < loop.limits().unsentBytes() + loop.limits().unsentBytes() / 2;

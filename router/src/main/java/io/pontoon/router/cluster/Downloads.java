@@ -60,8 +60,8 @@ final class Downloads {
     }
 
     /**
-     * The heap to reserve. Replies of many elements may be copied while they are combined with
-     * others.
+     * The bytes of heap to reserve for the reply. A reply with many elements counts several times,
+     * because it may be copied while it is combined with other replies.
      */
     long heap() {
       return (long) reply.length() * (reply.isString() || sink.passesOn() ? 1 : LargeLimits.COPIES);

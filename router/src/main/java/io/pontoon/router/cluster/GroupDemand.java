@@ -72,10 +72,10 @@ final class GroupDemand {
   }
 
   /**
-   * Returns the group's leader; 0 when none is known. The {@code cached} leader is current only
-   * while this loop has a link to one of the group's nodes. Otherwise the result is the first voter
-   * that is not down: the map names the intended leader first, and any other replica redirects to
-   * the real one.
+   * Returns the node that probably leads the group; 0 when none is known. The {@code cached} leader
+   * can be trusted only while this loop has a link to one of the group's nodes. Without such a
+   * link, the result is the group's first voter that is not down. The map lists the intended leader
+   * first, and a wrong guess is redirected to the real leader.
    */
   int leader(int group, int cached) {
     if (map == null

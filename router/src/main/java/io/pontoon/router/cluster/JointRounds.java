@@ -26,8 +26,8 @@ final class JointRounds {
 
   private record Round(long id, long lane, List<GroupLink> links) {
     /**
-     * Whether the lane has yet to decide. A reply to one of the round's batches shows that the lane
-     * has accepted it.
+     * Whether the lane has neither accepted nor refused this round yet. A reply to any batch of the
+     * round shows that the lane has accepted the round.
      */
     boolean isUndecided(long now) {
       boolean isUndecided = true;
@@ -76,7 +76,10 @@ final class JointRounds {
     paused = Math.max(0, paused - 1);
   }
 
-  /** Returns the commands of a refused round to their pipelines; does nothing for another id. */
+  /**
+   * Called when the lane has refused the round with this ID. Returns the round's commands to their
+   * pipelines. Does nothing if the round is not tracked.
+   */
   void refused(long id) {
     Round round = undecided.stream().filter(each -> each.id == id).findFirst().orElse(null);
     if (round == null) {

@@ -87,7 +87,8 @@ public final class ReserveRound {
   }
 
   /**
-   * Whether the group can take part in the round that is being collected. It must be in the map.
+   * Whether the group can take part in the round that is being collected. The group must be in the
+   * cluster map.
    */
   public boolean admits(int group, long now) {
     if (group >= byGroup.length) {
@@ -313,8 +314,9 @@ public final class ReserveRound {
   }
 
   /**
-   * Whether the leader refused to reserve the key of {@code access} because a command on that key
-   * also touches keys that are linked to it.
+   * Whether the group's leader refused to reserve a key because of the key's links. That happens if
+   * a command on the key would also touch linked keys. {@code access} identifies the key, as in
+   * {@link #isReserved}.
    */
   public boolean reachesLinks(int group, int access) {
     return part(group).reaching.conflicts(access);

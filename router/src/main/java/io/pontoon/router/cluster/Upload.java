@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Upload {
   /**
-   * Further pieces are sent only while the unanswered bytes on the group's link amount to fewer
-   * than this many pieces.
+   * The send window, in pieces. The next piece is sent only while the group's link has less
+   * unanswered data than this.
    */
   private static final int WINDOW = 3;
 

@@ -45,8 +45,9 @@ final class Gate {
   private static final Check[] ALL = Check.values();
 
   /**
-   * The checks for a command that a handler runs in place of the client's. The client's command has
-   * already passed the others, and has been charged.
+   * The checks for a substitute: a command that a handler runs in place of the client's command.
+   * The client's command has already passed the remaining checks, and has been charged to the
+   * client's quota.
    */
   private static final Check[] OF_SUBSTITUTE =
       EnumSet.range(Check.ARITY, Check.REDIRECT).toArray(Check[]::new);
@@ -135,8 +136,8 @@ final class Gate {
   }
 
   private @Nullable String cluster(CommandSpec spec) {
-    // The router's own commands that every supported cluster version has need no cluster map.
-    // Scripts and subscriptions do need one.
+    // A command that the router answers itself needs no cluster map, provided that every supported
+    // cluster version has the command. Scripts and subscriptions do need the map.
     if (spec.route() == CommandSpec.Route.ROUTER && spec.clusterVersion() < ClusterVersion.FLOOR) {
       return null;
     }

@@ -185,8 +185,8 @@ final class GroupRouting implements Routing {
     Level level = session.consistency().level();
     boolean relaxed = session.takesReplica(spec) && level != Level.QUORUM;
     boolean hasRuns = routes().map().version() >= ClusterVersion.RUNS;
-    // Without a pipeline, a command for several groups would block its connection until the reply,
-    // so it is queued even if the client does not ask for ordering.
+    // A command for several groups is queued even if the client does not ask for ordering. Outside
+    // the pipeline, it would block the connection until its reply arrives.
     boolean keepsOrder =
         client.hasQueued()
             ? !relaxed || level != Level.ANY
@@ -234,7 +234,10 @@ final class GroupRouting implements Routing {
     }
   }
 
-  /** Whether earlier commands for one of its slots are still at the slot's former group. */
+  /**
+   * Whether a slot of this command has moved while earlier commands for that slot are still
+   * unanswered at the old group.
+   */
   private boolean isHeld(Request request) {
     SlotBarrier barrier = loop.clusterClient().slotBarrier();
     return !barrier.isEmpty()

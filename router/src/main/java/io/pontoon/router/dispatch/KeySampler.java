@@ -14,9 +14,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples one loop's commands for {@link KeyRates}. At the start of a window every command is
- * sampled, and the gap quadruples after each round of samples. So a quiet router counts exactly,
- * and a busy one takes a few hundred samples per second; any other command costs a decrement.
+ * Samples one loop's commands for {@link KeyRates}. At the start of a time window, every command is
+ * sampled. The gap between samples quadruples after each round of samples. So a quiet router counts
+ * exactly, and a busy router takes a few hundred samples per second. A command that is not sampled
+ * costs only a decrement.
  */
 @NullMarked
 final class KeySampler {

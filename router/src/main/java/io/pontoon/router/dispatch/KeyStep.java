@@ -78,9 +78,9 @@ final class KeyStep extends Step {
   }
 
   /**
-   * Whether the step may be sent in an ordinary run with other steps. Not every queued step may: a
-   * step that a group may refuse is queued even if it is a numbered write, part of another command,
-   * or a read for a follower.
+   * Whether the step may share an ordinary run with other steps. Numbered writes, parts of other
+   * commands and reads for followers may not. They are in the pipeline only because their group may
+   * refuse them.
    */
   private boolean maySharePlainRun() {
     return !request.spec().equals(COMPOUND.once())

@@ -13,9 +13,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits commands and transactions of megabytes. Such a command reserves the heap that it may need
- * until its reply, and is its client's only command meanwhile: if it is sent in pieces, others
- * could overtake it. One for each loop.
+ * Admits commands and transactions that are megabytes in size. Such a command reserves the heap
+ * that it may need until its reply. The client's other commands wait meanwhile, because they could
+ * overtake a command that is sent in pieces. One for each loop.
  */
 @NullMarked
 final class LargeCommands {

@@ -50,8 +50,8 @@ final class PathChooser {
     /** A client's command at another level. */
     RELAXED,
     /**
-     * A MULTI block whose watched keys were in several groups, so that no single group has seen all
-     * changes to them.
+     * A MULTI block whose watched keys were in several groups. No single group can then tell
+     * whether a watched key has changed.
      */
     SPREAD_WATCH,
     /**

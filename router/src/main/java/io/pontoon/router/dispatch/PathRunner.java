@@ -118,8 +118,9 @@ final class PathRunner {
   }
 
   /**
-   * Reads a snapshot of several groups. At cluster versions without runs, groups do not mark
-   * changes, so the keys are locked instead.
+   * Reads keys of several groups as one snapshot. The router validates the snapshot by the groups'
+   * reports of changed keys. Before {@link ClusterVersion#RUNS} groups make no such reports, so the
+   * router locks the keys instead.
    */
   private void snapshotRead(Request own) {
     ClientSession session = own.session();

@@ -85,7 +85,8 @@ public final class HealthMonitor {
     Verdict verdict =
         Diagnosis.of(
             new HealthFacts(cluster, vitals(), router.isNodePort(), versions, evictsAnyKey, now));
-    // Routers and nodes pass this time to each other, so that it survives a rolling restart.
+    // Remember the time of the last backup. Routers and nodes pass that time to each other, so it
+    // survives a rolling restart.
     lastBackup.accumulateAndGet(verdict.lastBackup(), Math::max);
     return verdict;
   }

@@ -185,8 +185,8 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
         WARNING,
         facts.nodes().flatMap(node -> node.vitals().placement().hotSlots().stream()).toList(),
         "slot {} takes more than half of a lane's time, and cannot be split; find its hot keys");
-    // A group counts as oversized if it has three times the mean size of the other groups, and that
-    // size is also large compared with a node's memory.
+    // A group counts as oversized if it meets two conditions. It has three times the mean size of
+    // the other groups, and it is large compared with a node's memory.
     long skewed = 3 * availability.dataBytes() / (facts.cluster().map().groups().size() + 1);
     long large =
         facts
@@ -195,7 +195,8 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
             .mapToLong(node -> node.data().maxBytes() / 4)
             .min()
             .orElse(1 << 30);
-    // With one group there are no others, and without leaders their sizes are unknown.
+    // The check compares a group with the other groups. So it needs at least two data groups, and
+    // leaders that report their sizes.
     if (facts.cluster().map().groups().size() > 2 && !findings.has(Problem.NO_LEADER)) {
       findings.add(
           Problem.GROUP_OVERSIZED,

@@ -45,9 +45,10 @@ final class Restarts {
   }
 
   /**
-   * Records that a router has ended, if it has. Routers that listen on all interfaces all announce
-   * the same address, so for them only crashes count. Otherwise a rolling restart of three routers
-   * would look like one router that keeps restarting.
+   * Records the end of a router process, if gossip shows that it has ended. Restarts are counted by
+   * address, but all routers that listen on all interfaces announce the same address. For those
+   * routers only crashes count. Otherwise a rolling restart of three routers would look like one
+   * router that keeps restarting.
    */
   private void observeRouter(Member router) {
     String address = router.about().clientAddress();

@@ -79,7 +79,8 @@ final class GateClient implements ClientTransport {
   CompletableFuture<?> begin(Identity identity) {
     loop.wake();
     serving = true;
-    // Nothing would remove a client that joins after its connection has closed.
+    // Refuse the request if the connection has already closed. Its client would otherwise join the
+    // loop and never be removed.
     if (loop.isStopping() || !channel.isActive()) {
       closing = true;
       throw new ApiException(503, "the router is stopping; retry at another one; not executed");
@@ -106,8 +107,8 @@ final class GateClient implements ClientTransport {
   }
 
   /**
-   * Compares by identity. Snapshots are replaced when they change, and comparing their content
-   * would slow every request.
+   * Whether both snapshots of the users are the same object. Any change of the users creates a new
+   * snapshot, and comparing their content would slow every request.
    */
   @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(UserDirectory.Snapshot now, UserDirectory.@Nullable Snapshot then) {
@@ -359,7 +360,10 @@ final class GateClient implements ClientTransport {
     return "http";
   }
 
-  /** Does nothing, because the endpoint limits the request bodies of all clients. */
+  /**
+   * Does nothing. The HTTP endpoint already limits the size of every request body, whether or not
+   * the client has logged in.
+   */
   @Override
   public void limitInput(boolean anonymous) {}
 

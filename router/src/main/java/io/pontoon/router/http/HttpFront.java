@@ -98,7 +98,10 @@ public final class HttpFront implements HttpEndpoint.Handler {
     }
   }
 
-  /** Checks that the client may use the route. A refusal is audited like one by protected mode. */
+  /**
+   * Throws unless the client may use the route. The audit log records a refusal as a refused login,
+   * as it does for protected mode.
+   */
   private void checkAccess(Channel channel, Route route, boolean isLocal, HttpHeaders headers) {
     try {
       guard.checkClient(isLocal, channel.attr(TLS).get() != null, headers);

@@ -138,8 +138,9 @@ final class KeyScan {
   }
 
   /**
-   * Returns the keys after the cursor's last key, or all if the key with the cursor's digest was
-   * deleted.
+   * Returns the found keys that sort after the last key of the previous page. The cursor may hold
+   * only a digest of that key. If no found key has that digest, the key was deleted, and all found
+   * keys are returned.
    */
   private NavigableSet<byte[]> afterLastKey(NavigableSet<byte[]> found) {
     if (!isDigest) {

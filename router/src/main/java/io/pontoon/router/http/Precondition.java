@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What {@code If-Match} and {@code If-None-Match} require of a key. Responses have no entity tags,
- * so only {@code *} matches. They have no dates either, so RFC 9110 has the other conditional
- * headers ignored.
+ * so only {@code *} matches. Responses have no modification dates either. RFC 9110 therefore
+ * requires ignoring the conditional headers that compare dates.
  */
 @NullMarked
 enum Precondition {
@@ -37,7 +37,7 @@ enum Precondition {
     return new ApiException(412, failure);
   }
 
-  /** Applies this to the response of a read that has found its resource. */
+  /** Applies this precondition to the response of a read that has found its resource. */
   FullHttpResponse afterRead(FullHttpResponse found) {
     return switch (this) {
       case NONE, EXISTS -> found;

@@ -23,7 +23,10 @@ public final class Holdings {
   public enum Kind {
     WATCHED("watched keys", 4 << 20, 160),
     SUBSCRIBED("subscriptions", 16 << 20, 160),
-    /** The share is small, because every published message is matched against all patterns. */
+    /**
+     * Subscribed patterns. A keyspace's share is small, because every published message is matched
+     * against all patterns.
+     */
     PATTERNS("subscribed patterns", 256 << 10, 0),
     BLOCKED("blocked commands", 16 << 20, 640);
 

@@ -57,8 +57,8 @@ public final class KeyspaceCount {
   private long estimated;
 
   /**
-   * The portions of {@link #written} and {@link #estimated} that had been counted when the
-   * measurement in flight began.
+   * The values of {@link #written} and {@link #estimated} at the start of the measurement in
+   * flight. That measurement will account for these bytes.
    */
   private long coveredWritten;
 
@@ -93,16 +93,17 @@ public final class KeyspaceCount {
   /** Counts a write if it fits below the limit, and returns whether it does. */
   public boolean admit(CommandSpec spec, Args args, long limit) {
     boolean buildsIndex = buildsIndex(spec);
-    // A new index is estimated at the size of the keyspace for every two attributes on one field.
-    // Two attributes on a field are common, and take less than twice the size of the document.
+    // Estimate the size of a new index. One field of a document may be indexed as several
+    // attributes. Each pair of attributes on one field is assumed to take as much memory as the
+    // keyspace. Two such attributes are common, and take less than twice the document's size.
     long extent =
         buildsIndex
             ? (measured + written) * Math.ceilDiv(WriteSize.attributesOfOneField(args), 2)
             : WriteSize.extent(spec, args);
     long more =
         extent < EXTENT_MIN ? extent : Math.max(0, extent - extents.getOrDefault(args.text(0), 0L));
-    // The values counted in extentSum may already be included in the measured bytes, but a new
-    // index is not, so an index gets a limit of its own.
+    // The measured bytes may already include the values that extentSum counts. They cannot include
+    // a new index, so an index is checked against a different limit.
     long room = buildsIndex ? 2 * limit - measured - pending : limit;
     long copied = copied(spec, args, limit);
     if ((more > 0 && extentSum + more > room + OVERSHOOT)

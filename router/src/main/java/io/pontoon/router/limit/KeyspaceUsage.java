@@ -66,7 +66,10 @@ public final class KeyspaceUsage {
     return count;
   }
 
-  /** Runs {@code then} at the end of the next measurement that begins. */
+  /**
+   * Runs {@code then} after the next measurement. A measurement that is already in flight does not
+   * count.
+   */
   public void await(Runnable then) {
     waiters.add(then);
   }

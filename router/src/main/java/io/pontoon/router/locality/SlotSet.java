@@ -50,8 +50,8 @@ final class SlotSet {
   }
 
   /**
-   * Whether the slots are in several groups. For a set that is too large for a pin, only the first
-   * slots are considered.
+   * Whether the slots are in several groups. If more slots were added than one pin can hold, only
+   * the slots that were added first are checked.
    */
   boolean spansGroups(RouteTable routes) {
     for (int i = 1; i < size; i++) {

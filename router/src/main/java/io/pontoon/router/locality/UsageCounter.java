@@ -22,7 +22,10 @@ final class UsageCounter {
     final boolean pinned;
     int count;
 
-    /** Whether the set has been seen three times, which random keys never are. */
+    /**
+     * Whether the slot set has been seen at least three times. Sets of random keys practically
+     * never are.
+     */
     boolean recurs;
 
     Counter(List<Integer> slots, boolean pinned) {
@@ -43,7 +46,10 @@ final class UsageCounter {
   /** The slot sets on which clients are blocked. Their number is bounded by that of the clients. */
   private final Map<Long, Counter> blocked = new LinkedHashMap<>();
 
-  /** Counts one use. Every use of a pin counts, since a single one keeps it from expiring. */
+  /**
+   * Counts one use of a slot set. A pinned set is counted from its first use, because a single use
+   * keeps the pin from expiring.
+   */
   void add(SlotSet set, Pins pins) {
     long fingerprint = set.fingerprint();
     int index = (int) fingerprint & (FINGERPRINTS - 1);
@@ -87,7 +93,8 @@ final class UsageCounter {
             .map(counter -> new SlotUsage(counter.slots, counter.count))
             .sorted(Comparator.comparingInt(SlotUsage::count).reversed())
             .toList();
-    // The busiest keep their counters: many rare sets must not crowd them out of the next period.
+    // The busiest sets keep their counters for the next period. Otherwise many rare sets could take
+    // all counters first.
     List<Map.Entry<Long, Counter>> busiest =
         used.entrySet().stream()
             .filter(each -> each.getValue().count > 1)

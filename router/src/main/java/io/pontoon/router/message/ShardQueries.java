@@ -19,7 +19,10 @@ import org.jspecify.annotations.NullMarked;
 final class ShardQueries {
   private ShardQueries() {}
 
-  /** Asks each group through one of its slots. {@code pattern} has at most one element. */
+  /**
+   * Executes PUBSUB SHARDCHANNELS by asking every group. Each request is addressed to one slot that
+   * the group owns. {@code pattern} is empty or holds one pattern.
+   */
   static void channels(Requests requests, RouteTable routes, List<String> pattern, ReplySink sink) {
     ScatterGather parts = new ScatterGather().internal();
     BitSet asked = new BitSet();
@@ -32,7 +35,10 @@ final class ShardQueries {
     parts.gather(replies -> answer(distinct(replies), sink), sink::onError);
   }
 
-  /** Removes duplicates, because a moving slot has its subscriptions in two groups. */
+  /**
+   * Merges the groups' lists of channels, and removes duplicates. A channel can be listed twice,
+   * because a moving slot has its subscriptions in two groups.
+   */
   private static RespWriter distinct(byte[][] replies) {
     Set<ByteBuffer> names = new LinkedHashSet<>();
     for (byte[] reply : replies) {

@@ -114,8 +114,8 @@ final class Linger {
   }
 
   /**
-   * Whether the next run will wait for new commands from the callers that the run that has just
-   * ended has answered.
+   * Whether the next run will wait for more commands. It waits for the application threads
+   * (callers) that the previous run has just answered.
    */
   boolean expectsCallers() {
     return expected > 0;

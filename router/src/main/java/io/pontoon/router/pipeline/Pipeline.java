@@ -45,10 +45,10 @@ final class Pipeline implements CommandQueue {
    */
   DeferredRuns.@Nullable Round retry;
 
-  /** The group that has deferred its run in flight; 0 for none. */
+  /** The group that has deferred this pipeline's run in flight; 0 for none. */
   private int deferredBy;
 
-  /** False when the next run must not try a reservation, since one has failed. */
+  /** False after a reservation of keys has failed. The next run must then not try a reservation. */
   boolean mayReserve = true;
 
   /** The most reads in one run; it shrinks when reads must be repeated. */
@@ -150,8 +150,9 @@ final class Pipeline implements CommandQueue {
   }
 
   /**
-   * After a timeout, fails the leading steps that are past their deadline and would time out for
-   * the same reason. Otherwise each would be sent with a new deadline, one after the other. Returns
+   * Fails the overdue steps at the head of the pipeline, once an earlier command has timed out. A
+   * step is failed if its deadline has passed and its group is unreachable or has timed out.
+   * Otherwise these steps would be sent one after the other, each with a new deadline. Returns
    * whether any step was failed.
    */
   boolean failOverdue(ClusterClient cluster, long now) {
@@ -190,8 +191,8 @@ final class Pipeline implements CommandQueue {
   }
 
   /**
-   * Begins a run of the next {@code count} steps. {@link Run#landed} must follow {@code replies}
-   * times.
+   * Begins a run of the next {@code count} steps. The run ends when {@link Run#landed} has been
+   * called {@code replies} times.
    */
   Run begin(int count, int replies) {
     Run begun = new Run(this, count, replies);

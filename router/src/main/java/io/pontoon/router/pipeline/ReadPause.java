@@ -80,8 +80,9 @@ final class ReadPause {
 
   /**
    * How many nanoseconds to leave the socket unread while {@code callers} more commands are
-   * expected; 0 for no pause. The pause ends well before the {@code nanosLeft} of the run's wait,
-   * or commands that arrived in time would be read too late to join the run.
+   * expected; 0 for no pause. The next run waits for those commands for at most {@code nanosLeft}.
+   * The pause ends well before that limit, so that commands which arrive in time can still join the
+   * run.
    */
   static long nanosFor(int callers, long nanosLeft) {
     long nanos = Math.min(callers * CALLER_NANOS, Math.min(CALLERS_NANOS_MAX, nanosLeft / 2));

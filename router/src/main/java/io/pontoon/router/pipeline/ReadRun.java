@@ -12,12 +12,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pipelined reads that are sent to all their leaders in parallel, and whose order is checked
- * afterwards. A read whose keys have not changed since before the run was sent takes effect at the
- * moment of sending, before all later reads. After a read whose keys have changed, a later read is
- * known to be at least as recent only if it was in the same batch, or in the same cycle of the same
- * lane. The run ends at the first read for which that is not known, and the remaining reads are
- * repeated.
+ * Pipelined reads that are sent to all their leaders in parallel. The router checks afterwards that
+ * the replies respect the order of the reads.
+ *
+ * <p>If a read's keys have not changed since before the run was sent, the read takes effect at the
+ * moment of sending. That moment precedes all later reads. If a read's keys have changed, each
+ * later read must be shown to be at least as recent. That holds if both reads were in the same
+ * batch, or in the same cycle of the same lane. The run ends at the first read for which this
+ * cannot be shown, and the remaining reads are repeated.
  */
 @NullMarked
 final class ReadRun {
@@ -41,8 +43,8 @@ final class ReadRun {
   private @Nullable LinkedReads linked;
 
   /**
-   * Whether the pipeline's limit on reads per run stays unchanged, because this run has ended early
-   * for a reason that will not recur.
+   * Whether the pipeline keeps its limit on the reads in one run. The limit normally shrinks when a
+   * run ends early, but not if the cause will not recur.
    */
   private boolean keepsLimit;
 
@@ -180,8 +182,8 @@ final class ReadRun {
       return;
     }
     if (read.state == State.UNRESOLVED) {
-      // Plan the read only after its second failure. The first may be caused by outdated log
-      // indexes in the router, and does not show that a key changes often.
+      // Plan the read only after its second failure. The first failure may only mean that the
+      // router's log indexes were outdated. It does not show that a key changes often.
       if (step.hasMissedLinks || linked == null) {
         step.fallBack();
       }
@@ -265,7 +267,7 @@ final class ReadRun {
     byte[] reply = NONE;
     long moment;
 
-    /** Whether it has read linked keys, which may be in any group. */
+    /** Whether this read has also read linked keys, which may be in any group. */
     boolean isLinked;
 
     /** The parts of the read; null unless its keys are in several groups. */

@@ -24,13 +24,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The runs of one loop that write to several groups. Their keys are reserved at all leaders before
- * any command is sent. So when a later write of a run is visible, a command that needs the key of
- * an earlier one waits for that. A run is cut before the first step whose keys were not reserved.
- * The runs of many connections share one {@link ReserveRound}.
+ * The runs of one loop that write to several groups. A run's keys are reserved at all leaders
+ * before any of its commands is sent. So once a later write of the run is visible, any command on
+ * the key of an earlier write waits for that earlier write. A run is cut before the first step
+ * whose keys were not reserved. The runs of many connections share one {@link ReserveRound}.
  *
  * <p>If one lane leads all groups of a round, the round is <i>joint</i>: keys and commands travel
- * in one message, and the lane takes all of it or nothing.
+ * in one message, and the lane accepts or refuses the entire message.
  */
 @NullMarked
 final class ReservedRuns {
@@ -80,8 +80,8 @@ final class ReservedRuns {
   private long lane;
 
   /**
-   * Whether a run for other lanes is waiting until the joint rounds in flight have been accepted or
-   * refused.
+   * Whether a run is waiting because it cannot join the lane of the joint rounds in flight. The run
+   * waits until that lane has accepted or refused those rounds.
    */
   private boolean isDraining;
 
@@ -94,7 +94,7 @@ final class ReservedRuns {
   static final class Sent {
     final long at;
 
-    /** How many of its runs have not ended. */
+    /** How many runs of this round have not ended. */
     int runs;
 
     Sent(long at) {
@@ -124,8 +124,8 @@ final class ReservedRuns {
 
   /**
    * Whether the round has room for the next {@code count} steps. While a lane has yet to accept or
-   * refuse a joint round, only steps for that lane are admitted, because a refusal would leave a
-   * gap in the sequence numbers of the groups' batches.
+   * refuse a joint round, only steps for that lane are admitted. If the lane refused the joint
+   * round, later batches for the same groups would follow a gap in the sequence numbers.
    */
   boolean hasRoom(Pipeline pipeline, int count, long now) {
     if (!hasRoom(now)) {
@@ -196,8 +196,9 @@ final class ReservedRuns {
   }
 
   /**
-   * Tells the leader about the commands that may reach linked keys. Returns false for a script,
-   * whose commands are not known; the leader then reserves no key that has links.
+   * Adds the commands that may touch linked keys to the reservation request for the group's leader.
+   * Returns false for a script, because a script's commands are not known in advance. The leader
+   * then reserves no key that has links.
    */
   private boolean addCommands(int group, CommandSpec spec, Args args) {
     if (compound.is(spec)) {

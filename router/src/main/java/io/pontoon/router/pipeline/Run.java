@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Run {
   final Pipeline pipeline;
 
-  /** The number of its steps. */
+  /** The number of steps in the run. */
   int count;
 
   /** The number of calls of {@link #landed} until it ends. */
@@ -20,7 +20,10 @@ final class Run {
 
   boolean isTransaction;
 
-  /** Whether it was sent without waiting for its keys, so that its lane may still refuse it. */
+  /**
+   * Whether the run was sent in one message with the reservation of its keys. The receiving lane
+   * may then still refuse the run.
+   */
   boolean isJoint;
 
   Run(Pipeline pipeline, int count, int awaited) {
@@ -29,12 +32,15 @@ final class Run {
     this.awaited = awaited;
   }
 
-  /** A view of its steps, valid until the pipeline changes. */
+  /** A view of the run's steps, valid until the pipeline changes. */
   List<Step> steps() {
     return pipeline.steps.subList(0, count);
   }
 
-  /** Marks a step that is not sent with the run, but afterwards by {@link Step#finish}. */
+  /**
+   * Defers a step until the run has ended. The step is not sent with the run; {@link Step#finish}
+   * sends it afterwards.
+   */
   void follows(Step step) {
     step.finishes = true;
     landed();

@@ -29,8 +29,8 @@ final class RunPlan {
   private static final int TRAILING_READS_MAX = 32;
 
   /**
-   * The most single-group steps that a transaction includes before or after a step for several
-   * groups.
+   * A run that is executed as one transaction may include steps that need only one group. This is
+   * the most consecutive such steps, before or after a step that needs the transaction.
    */
   private static final int JOINED_GAP_MAX = 32;
 

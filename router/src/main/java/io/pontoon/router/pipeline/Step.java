@@ -53,7 +53,7 @@ public abstract class Step implements ReplySink {
    */
   boolean goesAlone;
 
-  /** Set when a {@link ReadRun} could not read its linked keys at one moment. */
+  /** Set when a {@link ReadRun} could not read this step's linked keys as one snapshot. */
   boolean hasMissedLinks;
 
   private boolean needsPlan;
@@ -129,8 +129,8 @@ public abstract class Step implements ReplySink {
   }
 
   /**
-   * Whether the step names all its keys, so that its group executes it whenever it serves these
-   * keys and they are not locked.
+   * Whether the step's group is certain to execute it, provided that the group serves the keys and
+   * they are not locked. That requires the step to name all its keys.
    */
   protected boolean isCertain() {
     return true;
@@ -168,18 +168,18 @@ public abstract class Step implements ReplySink {
   }
 
   /**
-   * Whether the step publishes a message that can be sent after a run for other groups, instead of
-   * as part of the run. {@link #finish} then sends it, so it is never delivered before the run's
-   * writes are done.
+   * Whether the step is a message that may be published after its run, instead of within it. This
+   * lets the message join a run for other groups. {@link #finish} then publishes the message, so it
+   * is never delivered before the run's writes are done.
    */
   protected boolean mayFollowRun() {
     return false;
   }
 
   /**
-   * Whether this step must be the last of a run for one group, because the group would execute
-   * later steps even after refusing this one, or because their messages could overtake this step's
-   * messages.
+   * Whether this step must be the last of a run for one group. There are two possible reasons. The
+   * group may execute later steps even after it has refused this step. Or the messages of later
+   * steps may overtake this step's messages.
    */
   protected boolean endsRun() {
     return false;
@@ -191,7 +191,10 @@ public abstract class Step implements ReplySink {
     return Result.ANSWERED;
   }
 
-  /** Publishes its messages and answers. Called in the pipeline's order, after its run. */
+  /**
+   * Publishes the step's messages and replies to the client. Called after the step's run has ended,
+   * in the order of the pipeline.
+   */
   protected void finish() {
     throw new IllegalStateException("the step has been answered");
   }
@@ -201,12 +204,15 @@ public abstract class Step implements ReplySink {
     return false;
   }
 
-  /** The error that its client gets for this failure. */
+  /** Returns the error that the client gets if this step fails with {@code failure}. */
   protected Failure failure(Failure failure) {
     return failure;
   }
 
-  /** Called once for each {@link #command}, when that has a reply of any kind. */
+  /**
+   * Called once for each request that {@link #command} has returned, when that request gets a reply
+   * of any kind.
+   */
   protected void landed() {}
 
   /** Replies to the client. */
@@ -218,7 +224,8 @@ public abstract class Step implements ReplySink {
   }
 
   /**
-   * Puts the step back at the head of its pipeline, in place of an answer from {@link #runAlone}.
+   * Puts the step back at the head of its pipeline. {@link #runAlone} may call this instead of
+   * answering the client.
    */
   protected final void requeue() {
     done = false;

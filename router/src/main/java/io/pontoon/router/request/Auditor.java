@@ -73,8 +73,8 @@ public final class Auditor {
   }
 
   /**
-   * Whether the command may need a record. The handlers of search check permissions themselves, and
-   * report a denial in their reply.
+   * Whether the command may need an audit record. A search command of a restricted user may need
+   * one, because search handlers check permissions themselves and report a denial in their reply.
    */
   private static boolean isOfInterest(ClientContext client, CommandSpec spec) {
     return AuditedCommands.isAudited(spec)
@@ -93,8 +93,9 @@ public final class Auditor {
   }
 
   /**
-   * Builds the audit call. A tenant's commands affect only its own keyspace, and must not displace
-   * the records of operators' changes.
+   * Builds the audit call for a command. A command of a user with a private keyspace never counts
+   * as a change of the cluster. Such a command affects only that keyspace, and its record must not
+   * displace the records of operators' changes.
    */
   private static Call call(
       ClientContext client, CommandSpec spec, Args args, int database, @Nullable String context) {

@@ -126,9 +126,9 @@ public final class ClientContext {
   }
 
   /**
-   * Whether the reply is for a queued command that may touch linked keys. Such a command may be
-   * planned, in which case its reply names no group. Its latency must still count, or the limit on
-   * pipelined commands would never be updated.
+   * Whether the reply is for a queued command that may touch linked keys. The router may plan such
+   * a command, and the reply then names no group. The command's latency must still be measured.
+   * Otherwise the limit on pipelined commands would never be updated.
    */
   private static boolean isLinked(PendingReply reply) {
     return reply.queued && CommandTable.standard().byId(reply.command).has(Trait.FOLLOWS_LINKS);
@@ -147,7 +147,7 @@ public final class ClientContext {
     largeHeap += heap;
   }
 
-  /** Whether this is the reply to its large command. */
+  /** Whether this reply belongs to the client's running large command. */
   public boolean isLarge(PendingReply reply) {
     return reply == large;
   }
@@ -169,7 +169,7 @@ public final class ClientContext {
     reply.whole().queued = true;
   }
 
-  /** Whether a command that went into its queue has no reply yet. */
+  /** Whether a command that went into the client's queue has no reply yet. */
   public boolean hasQueued() {
     return queued > 0;
   }
@@ -198,7 +198,10 @@ public final class ClientContext {
     return transport.isClosing();
   }
 
-  /** A reply that is a part of {@code whole}; {@code sink} gets it instead of the client. */
+  /**
+   * Creates the pending reply for one part of the command that {@code whole} answers. The part's
+   * reply goes to {@code sink} instead of the client.
+   */
   public PendingReply partOf(PendingReply whole, ReplySink sink) {
     PendingReply part = new PendingReply();
     part.partOf(this, whole, sink);
@@ -246,7 +249,7 @@ public final class ClientContext {
     return admission;
   }
 
-  /** Ends the wait of its blocking command if the client has left. */
+  /** Ends the wait of the client's blocking command if the client has left. */
   public void endWaitIfLeft() {
     if (closed && blocked.waiting() != null) {
       blocked.waiting().left();
@@ -276,11 +279,11 @@ public final class ClientContext {
   }
 
   /**
-   * Runs a command when all before it have their replies, and holds later ones until it has its
-   * own.
+   * Runs a command once all earlier commands of the client have their replies. Later commands wait
+   * until this command has its reply.
    *
-   * @param sink the one that the {@link LocalCommand} was given
-   * @param command gets the sink for its reply
+   * @param sink the sink that was passed to the {@link LocalCommand}
+   * @param command receives the sink to which it must reply
    */
   public void alone(ReplySink sink, Consumer<ReplySink> command) {
     afterAll((PendingReply) sink, () -> command.accept(blocked.until(sink)));
@@ -447,7 +450,8 @@ public final class ClientContext {
   }
 
   private Consistency served(Consistency asked) {
-    // A lagging replica could give a tracking client a value that is already invalidated.
+    // A client with CLIENT TRACKING must read current data. A lagging replica could return a value
+    // whose invalidation the client has already received.
     return tracking() == null ? asked : asked.atLeastCurrent();
   }
 
@@ -460,7 +464,7 @@ public final class ClientContext {
     return transaction;
   }
 
-  /** The session in which it numbers its writes; null when it does not. */
+  /** The session in which the client numbers its writes; null if it does not number them. */
   public @Nullable WriteSession numbers() {
     return numbers;
   }
@@ -487,7 +491,7 @@ public final class ClientContext {
     return pushes == null ? null : pushes.tracking;
   }
 
-  /** Ends its subscriptions and its tracking. */
+  /** Ends the client's subscriptions and its CLIENT TRACKING. */
   public void endPushes() {
     if (pushes != null) {
       pushes.unsubscribe();
@@ -504,7 +508,7 @@ public final class ClientContext {
     return isSubscribed() && !state.resp3;
   }
 
-  /** How many of its commands have had their replies written. */
+  /** How many of the client's commands have had their replies written. */
   public long replied() {
     return state.commands - replies.size();
   }

@@ -64,7 +64,10 @@ public interface ClientTransport {
   /** Bytes of commands that were received and not yet dispatched. */
   long queryBytes();
 
-  /** How many copies of the command that is being dispatched follow it, up to {@code max}. */
+  /**
+   * Counts the identical commands that directly follow the current command in the client's input,
+   * up to {@code max}.
+   */
   default int repeats(int max) {
     return 0;
   }

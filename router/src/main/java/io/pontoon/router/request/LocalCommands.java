@@ -37,7 +37,10 @@ public final class LocalCommands {
         row -> handler(commandOf.apply(row)));
   }
 
-  /** The command as a handler, for one that is wrapped before it is bound. */
+  /**
+   * Returns the command as a handler, without binding it. A caller can then wrap the handler before
+   * binding it.
+   */
   public Handler handler(LocalCommand command) {
 
     return request -> {

@@ -59,7 +59,8 @@ public final class Request {
   }
 
   /**
-   * From now on, the parts that are sent through the request's session are included in its timing.
+   * Makes this request's timing include every part that is later sent through the request's
+   * session.
    */
   public void timeParts() {
     session = session.timedBy(reply.timing());

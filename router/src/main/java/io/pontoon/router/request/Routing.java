@@ -31,7 +31,10 @@ public interface Routing {
   /** Calls the handler of the request's row at once. */
   void handle(Request request);
 
-  /** Sends a command to the group of its keys, or by its {@code Across} strategy to several. */
+  /**
+   * Sends a command to the group that owns its keys. If the keys are in several groups, the {@code
+   * Across} strategy of the command's row decides how it is executed.
+   */
   void byKeys(Request request);
 
   /** Executes a command as a transaction at once; the client has nothing else in flight. */

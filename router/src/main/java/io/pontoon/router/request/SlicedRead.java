@@ -74,8 +74,9 @@ final class SlicedRead implements ReplySink {
   }
 
   /**
-   * Only a result of the first slice is passed on as changed. A later slice was not read together
-   * with the rest of the original batch, so its result is passed on as a plain reply.
+   * Passes on a result whose keys have changed. The sink is told of the change only for the first
+   * slice. A later slice was not read together with the original batch, so the sink gets its result
+   * as a plain reply.
    */
   @Override
   public void onChanged(byte[] from, int offset, int length, long moment) {

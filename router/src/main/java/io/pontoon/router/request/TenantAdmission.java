@@ -29,7 +29,10 @@ public final class TenantAdmission implements MemoryQuota {
    */
   private static final long PAUSE_NANOS_MAX = 1_000_000_000;
 
-  /** Commands that are needed to drain a full keyspace may use another quarter of the quota. */
+  /**
+   * The quota divided by this number is a reserve above the quota. Only commands that are needed to
+   * drain a full keyspace, and scripts and cursors, may use the reserve.
+   */
   private static final int RESERVE_DIVISOR = 4;
 
   private static final String TOO_MANY_COPIES =
@@ -51,7 +54,8 @@ public final class TenantAdmission implements MemoryQuota {
   private long copied;
 
   /**
-   * Whether the connection's next commands wait until the groups have measured its earlier ones.
+   * Whether the connection's next commands must wait until the groups have measured the memory that
+   * its earlier commands have used.
    */
   private boolean needsMeasurement;
 
@@ -160,8 +164,8 @@ public final class TenantAdmission implements MemoryQuota {
   }
 
   /**
-   * Called after a measurement. The pause continues while a new index is built, if its expected
-   * size would fill the quota.
+   * Called after a measurement of the keyspace; normally ends the pause. The pause continues while
+   * a new index is being built whose expected size would fill the quota.
    */
   private void onMeasured(Object token) {
     if (token.equals(pause) && awaitsIndex && hasQuota() && count().isInDoubt(limit(false))) {

@@ -145,10 +145,10 @@ public record FetchedValues(TransactionParts parts) {
   }
 
   /**
-   * Adds the commands on all keys, such as DBSIZE, to the parts, so that each group executes them
-   * on the keys that were not fetched. The fetched keys are removed first, since these commands
-   * have already been executed on them. Only SCAN runs before that removal, because it must find
-   * every key that exists throughout the scan.
+   * Adds the commands on all keys, such as DBSIZE, to the parts. These commands have already been
+   * executed on the fetched keys, so each group must execute them only on its other keys. The
+   * fetched keys are therefore removed first. Only SCAN runs before that removal, because SCAN must
+   * find every key that exists throughout the scan.
    */
   private void addOfOtherKeys(CommandSpec assign) {
     parts.changes = true;

@@ -28,7 +28,9 @@ public final class Part {
   /** The offset of the next unread reply. */
   private int at;
 
-  /** Whether the last command records a numbered write in its client's session. */
+  /**
+   * Whether the part's last command stores the reply of a numbered write in the client's session.
+   */
   boolean remembers;
 
   Part(int group) {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the replies to a client's commands from those of their {@link Part}s. */
+/** Builds the replies to a client's commands from the groups' replies to the {@link Part}s. */
 @NullMarked
 public final class PartReplies {
   final List<Shared> commands = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class PartReplies {
     commands.add(new Shared(spec, of, partOfKey, List.of(), null));
   }
 
-  /** The commands of one transaction, counted from 0. */
+  /** Returns the commands of the transaction with this index. Indexes start at 0. */
   List<Shared> of(int transaction) {
     int next = transaction + 1;
     return commands.subList(
@@ -56,7 +56,10 @@ public final class PartReplies {
     parts.forEach(Part::rewind);
   }
 
-  /** Writes the replies of the next transaction, now that all parts have theirs. */
+  /**
+   * Writes the replies to the commands of the next transaction. All parts must have received their
+   * groups' replies.
+   */
   public void write(boolean inArray, @Nullable Randomness randomness, RespWriter to) {
     if (written == 0) {
       begin();

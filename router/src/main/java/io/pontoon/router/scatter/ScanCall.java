@@ -33,8 +33,8 @@ interface ScanCall {
   }
 
   /**
-   * The requests of the next round: at most {@code most}, if the kind of cursor supports that
-   * limit.
+   * Returns the requests of the next round. {@code most} limits their number, but not every cursor
+   * format can honor that limit.
    */
   List<Request> next(int most);
 

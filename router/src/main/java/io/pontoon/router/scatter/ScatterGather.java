@@ -108,8 +108,8 @@ public final class ScatterGather {
   }
 
   /**
-   * The failure of a partly executed write. The part's own error would claim that nothing was
-   * executed.
+   * Returns the failure for a write of which only some parts were executed. The error of the failed
+   * part cannot be passed on, because it would claim that nothing was executed.
    */
   private static Failure inPart(Failure cause) {
     return new Failure(

@@ -61,8 +61,8 @@ final class SlotScan implements ScanCall {
     long revision = table.map().rules().revision() % (1 << REVISION_BITS);
     this.base = MARKER | revision << POSITION_BITS;
     boolean continues = cursor >>> POSITION_BITS == base >>> POSITION_BITS;
-    // A cursor such as -1, which names a group that never existed, counts as the end of the scan,
-    // as in Redis.
+    // A cursor such as -1 names a group that never existed. Such a cursor ends the scan, as in
+    // Redis.
     boolean isBeyond = cursor >>> GroupCursor.BITS >= table.map().nextGroup();
     this.start = continues ? (int) (cursor - base) : isBeyond ? ScanRange.END - 1 : 0;
     this.position = start;
@@ -99,8 +99,8 @@ final class SlotScan implements ScanCall {
       byte[] reply = replies.get(i);
       ScanRange range = asked.get(i).range();
       long reached = ScanReply.cursor(reply);
-      // Even a full page advances over empty ranges, so that the page with the last key also ends
-      // the scan.
+      // A full page stops only at the next range that has keys, and skips empty ranges. So the page
+      // with the last key also ends the scan.
       if (keys >= count && ScanReply.keys(reply) > 0) {
         position = range.from();
         return false;

@@ -67,7 +67,7 @@ public final class SnapshotReads {
                 locking.run(session, spec, command, sink);
               }
             } else if (spec.across() == Across.GATHER && failure.is(Failure.Kind.TOO_LARGE)) {
-              locking.run(session, spec, command, sink); // it can copy values in pieces
+              locking.run(session, spec, command, sink); // a transaction can copy values in pieces
             } else {
               sink.onError(failure);
             }

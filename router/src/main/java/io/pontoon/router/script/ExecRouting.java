@@ -65,8 +65,8 @@ public final class ExecRouting {
       return null;
     }
     int group = group(keys, !scripts.isEmpty(), context.routes());
-    // A group publishes a script's SPUBLISH immediately, so it would overtake an SPUBLISH of the
-    // MULTI block that the group returns to the router for publishing.
+    // A group publishes a script's SPUBLISH immediately. But it may return the MULTI block's own
+    // SPUBLISH to the router, which publishes it later. The two messages could be reordered.
     boolean mayReorder = !scripts.isEmpty() && mayReturnQueuedMessages(group, context);
     if (group == ROUTER || (mayReorder && hasShardMessage(exec))) {
       return null;
@@ -76,10 +76,11 @@ public final class ExecRouting {
 
   /**
    * Whether the group may return a transaction's queued messages to the router instead of
-   * publishing them. A group that does not own slot 0 always does. At cluster versions 7 and 8, so
-   * does a group that loses slot 0 while the transaction is in flight but keeps the channel's slot.
-   * That race is ignored in a cluster with one group, where it would need a simultaneous split, and
-   * where atomicity matters more.
+   * publishing them. A group that does not own slot 0 always returns them.
+   *
+   * <p>At cluster versions 7 and 8 there is a second case: the group loses slot 0 while the
+   * transaction is in flight, but keeps the channel's slot. A cluster with one group ignores this
+   * race. There the race would need a simultaneous split of the group, and atomicity matters more.
    */
   private static boolean mayReturnQueuedMessages(int group, ScriptContext context) {
     int version = context.version();
@@ -184,7 +185,10 @@ public final class ExecRouting {
     return (bySlot ? CommandCodec.SHARD_SLOT : 0) | (isReturned ? CommandCodec.RETURNED : 0);
   }
 
-  /** Only the first call of a script in a transaction carries its source. */
+  /**
+   * Returns the header flag that tells the group whether to store the script's source or use its
+   * stored copy. Within a transaction, only the first call of a script asks to store the source.
+   */
   private int sourceFlag(Invocation script, int group, Map<ScriptHistory, GroupRequest.Use> uses) {
     ScriptHistory history = routing.history(script);
     boolean isTiny = script.script().source().length <= ScriptRouting.TINY_MAX;

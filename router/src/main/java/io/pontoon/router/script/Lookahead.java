@@ -16,14 +16,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which calls a script will make, so that their replies can be fetched in bulk. A second
- * run of the script, the scout, gets the real replies so far and then guesses: the last reply to
- * the same command. Its calls are prefetched. The real run never sees a guess, so a bad one only
- * costs time.
+ * Predicts the calls that a script will make, so that their replies can be fetched in bulk. A
+ * second run of the script, the scout, runs ahead of the real run. The scout first gets the real
+ * replies so far. After that it gets guesses: a guess is the last real reply to the same command.
+ * The scout's calls are prefetched. The real run never sees a guess, so a bad guess only costs
+ * time.
  *
- * <p>The scout stops at a call whose reply it cannot guess, or when its window is full, and
- * continues when the real run has that reply. If the real run never makes that call, a new scout
- * starts once the round trips have cost as much as replaying the script up to the current call.
+ * <p>The scout stops at a call whose reply cannot be guessed, or when its window of calls is full.
+ * It continues when the real run has the reply to that call. The real run may never make that call.
+ * A new scout then starts, once the round trips have cost as much as replaying the script so far.
  * {@link PageReads} need no scout. Owned by one loop.
  */
 @NullMarked
@@ -63,7 +64,10 @@ final class Lookahead {
     byte @Nullable [] add(Prefetch to, CommandSpec spec, Args args, boolean resp3, boolean isUsed);
   }
 
-  /** A guessed reply. {@code key} is the first argument if the reply may be a page. */
+  /**
+   * A guessed reply to a command. If the reply may be one page of a key's elements, {@code key} is
+   * the command's first argument; otherwise it is null.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Guess(byte[] reply, byte @Nullable [] key) {}
 
@@ -131,8 +135,8 @@ final class Lookahead {
         && (wasTried || calls - callsAtStart > ahead)
         && scout.command().id() == run.command().id()
         && scout.args().isSameAs(run.args())) {
-      // Count how often the real run reaches the scout's call suspiciously early. In a loop of
-      // identical calls that happens even if the prefetch was useless.
+      // Count how often the real run reaches the scout's current call suspiciously early. In a loop
+      // of identical calls, the two runs match even if the prefetch was useless.
       earlyMeetings = calls - callsAtStart <= ahead / 8 ? earlyMeetings + 1 : 0;
       if (earlyMeetings < EARLY_MEETINGS_MAX) {
         scout.reply(reply, 0, reply.length);

@@ -86,7 +86,7 @@ public final class SlicedProcedure implements Procedure {
 
     void begin() {
       caller.runsInSlices(request);
-      // The script decides itself what happens when memory is full.
+      // Admit the script even if memory is full. The script's own checks decide whether it fails.
       int flags = CommandCodec.ALLOW_OOM | database << CommandCodec.DATABASE_SHIFT;
       planner.firstSlice(request.group(), request.row(), flags, request.args(), this::sliced);
     }

@@ -84,9 +84,9 @@ final class CatalogCache {
   }
 
   /**
-   * Whether changes are appended to the stored catalog as records. That is also true if the catalog
-   * already has records, because another router may have learned of the required cluster version
-   * first.
+   * Whether changes are appended to the stored catalog as records. Appending needs a newer cluster
+   * version. If the catalog already has records, another router has seen that version, even if this
+   * router has not yet.
    */
   boolean isLogged(SearchCatalog stored) {
     return stored.log().hasRecords()
@@ -246,8 +246,8 @@ final class CatalogCache {
   }
 
   /**
-   * Sends a copy to a group. A failure is retried, or the group would keep the memory of a dropped
-   * index.
+   * Sends a copy of the catalog to a group. A failed send is retried later. Otherwise the group
+   * could keep a dropped index in memory.
    */
   private void send(int group, Args copy, Runnable then) {
     missed.remove(group);

@@ -13,15 +13,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CatalogShare {
-  /** A private keyspace may have 1/n of the free space. */
+  /** A private keyspace may use the catalog's free space divided by this number. */
   private static final int FREE_DIVISOR = 4;
 
-  /** One n-th of the catalog is reserved for the common keyspace. */
+  /** The catalog's capacity divided by this number is reserved for the common keyspace. */
   private static final int RESERVE_DIVISOR = 16;
 
   private CatalogShare() {}
 
-  /** Returns {@code after}, or throws if a user of this keyspace may not add that much. */
+  /**
+   * Returns {@code after}, the changed catalog. Throws if the change makes a private keyspace
+   * exceed its share of the catalog.
+   */
   static SearchCatalog checked(SearchCatalog before, SearchCatalog after, String keyspace) {
     if (keyspace.isEmpty()) {
       return after;

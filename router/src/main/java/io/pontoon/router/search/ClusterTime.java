@@ -43,8 +43,9 @@ final class ClusterTime {
   }
 
   /**
-   * Estimates the current time. Without a recent reading, the result is later than every expiry,
-   * which causes a new reading.
+   * Estimates the groups' current Unix time in milliseconds. Without a recent reading, the result
+   * is later than every expiry time. The caller then starts a transaction, which takes a new
+   * reading.
    */
   long estimate() {
     return reading == 0 || loop.now() - readAt > TRUSTED_NANOS ? Long.MAX_VALUE / 2 : now();

@@ -48,7 +48,10 @@ final class Cursor {
     return position.get();
   }
 
-  /** The rows for each reply. As in Redis, a COUNT of FT.CURSOR READ also holds for later reads. */
+  /**
+   * The number of rows in each reply. As in Redis, a COUNT given to FT.CURSOR READ also applies to
+   * later reads.
+   */
   long count() {
     return count;
   }

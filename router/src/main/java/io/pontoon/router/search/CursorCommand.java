@@ -43,7 +43,8 @@ final class CursorCommand {
             cursors.newAccount(owner(call, index)),
             call.now());
     long id = cursors.open(cursor, limit(call), call.context().randomness::nextLong, call.now());
-    // Nobody knows the ID if the first reply fails or its transaction aborts.
+    // Remove the cursor if the first reply fails or its transaction aborts. The client then never
+    // learns the cursor's ID, and could not delete it.
     call.port().afterAbort(() -> cursors.remove(id, cursor));
     call.atEnd(
         () -> {

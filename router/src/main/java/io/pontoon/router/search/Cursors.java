@@ -108,7 +108,10 @@ public final class Cursors {
     return removed;
   }
 
-  /** The cursors that users of this keyspace may know of; the common keyspace knows of all. */
+  /**
+   * Counts the open cursors that users of this keyspace may see. Users of the common keyspace see
+   * the cursors of all keyspaces.
+   */
   long countVisibleTo(String keyspace, SearchCatalog catalog) {
     // A flush drops indexes without telling the routers, so their cursors stay until they expire.
     Set<Long> indexes = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());

@@ -62,7 +62,8 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
       List<GroupSlots> groups, ClusterClient cluster, SearchPort port) {
     ClusterMap map = cluster.table().map();
     ReadTerms.Mode mode = port.terms(groups.getFirst().group).mode();
-    // At level ALL each group holds back its own reply until all its voters have caught up.
+    // At level ALL each group needs a separate request, because each group holds back its reply
+    // until all its voters have caught up.
     boolean joins = map.version() >= ClusterVersion.JOINT_QUERIES && mode != ReadTerms.Mode.ALL;
     Map<Long, List<GroupSlots>> lanes = new LinkedHashMap<>();
     for (GroupSlots each : groups) {

@@ -28,7 +28,10 @@ final class IndexCommands {
 
   private IndexCommands() {}
 
-  /** FT.CREATE. Some libraries send it before every write, so a duplicate costs only one read. */
+  /**
+   * FT.CREATE. Some libraries send this command before every write, so an existing index is
+   * detected early, at the cost of only one read.
+   */
   static void create(SearchCall call) {
     if (call.caller().database() != 0) {
       throw new SearchException("Cannot create index on db != 0");
@@ -36,13 +39,14 @@ final class IndexCommands {
     List<String> words = new ArrayList<>(call.words());
     words.set(0, call.enter(words.getFirst()));
     if (!call.keyspace().equals(call.caller().permissions().keyspace())) {
-      // Otherwise the error for a duplicate would reveal the names in a private keyspace.
+      // Check permissions before looking for a duplicate. Otherwise the error for a duplicate would
+      // reveal the index names of a private keyspace.
       call.checkAccess(IndexDefinition.parse(words), false);
     }
     refuseTaken(call, call.catalog(), words.getFirst());
     IndexDefinition definition =
         IndexDefinition.parse(words, call.catalog().settings(), call.isStrict(), Condition::parse);
-    // The expiry of a TEMPORARY index deletes its keys.
+    // A TEMPORARY index needs write permission, because its expiry deletes its keys.
     call.checkAccess(definition, definition.idleSeconds() > 0);
     IndexEntry entry = entry(call, definition, List.of(), call.context().unixMillis() + NEW_MILLIS);
     check(

@@ -88,7 +88,7 @@ final class InfoCommand {
         });
   }
 
-  /** Only the cursors of this router are known. */
+  /** Writes the cursor statistics of FT.INFO. They count only the cursors of this router. */
   private static void writeCursors(SearchCall call, KnownIndex index, RespWriter out) {
     Cursors cursors = call.context().cursors;
     long visible = cursors.countVisibleTo(call.caller().permissions().keyspace(), call.catalog());

@@ -22,8 +22,8 @@ record PreparedQuery(
     SearchCall call, KnownIndex index, QueryKind kind, List<String> words, Query query) {
 
   /**
-   * Counts a use of the index. Call it after the groups have answered, because the handler may run
-   * again until then.
+   * Counts one use of the index. Call it only after the groups have answered. Until then the
+   * handler may be run again, which would count the use twice.
    */
   void countUse() {
     call.context().uses.add(call.catalog(), index.entry().id(), query.dialect());
@@ -47,7 +47,8 @@ record PreparedQuery(
   }
 
   /**
-   * Passes on the query's arguments, with the best score of all groups if its scorer needs that.
+   * Passes the query's arguments to {@code then}. If the query's scorer needs the best score over
+   * all groups, that score is first fetched and added to the arguments.
    */
   void withTopScore(TextStatistics statistics, Consumer<List<String>> then) {
     if (!query.needsTopScore()) {

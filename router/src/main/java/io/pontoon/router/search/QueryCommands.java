@@ -63,7 +63,10 @@ final class QueryCommands {
     new Search(call, index, request, out, then).nextRound();
   }
 
-  /** The rounds of one FT.SEARCH. They begin again if rows of the page have changed meanwhile. */
+  /**
+   * The rounds of requests for one FT.SEARCH. The search restarts if rows of the result page have
+   * changed between two rounds.
+   */
   private static final class Search {
 
     private final SearchCall call;
@@ -82,9 +85,9 @@ final class QueryCommands {
         Consumer<RespWriter> then) {
       this.out = out;
       this.then = then;
-      // A query with a single partial result needs no round for statistics, unless it has patterns
-      // and uses RESP3: only the statistics show that a pattern's expansion was truncated, of which
-      // RESP3 warns.
+      // A query with a single partial result normally needs no round for statistics. The exception
+      // is a query with patterns in RESP3. RESP3 warns if a pattern's expansion was truncated, and
+      // only the statistics show that.
       this.skipsStatistics =
           call.expectsOneResult()
               && (!call.caller().resp3() || request.query().patterns().isEmpty());

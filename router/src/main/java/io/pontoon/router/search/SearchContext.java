@@ -90,8 +90,9 @@ public final class SearchContext {
   }
 
   /**
-   * Whether replies have the Redis 7 format of release 0.5.0. At cluster version 9 they never do,
-   * because nodes of release 0.6.0 would then order their rows differently from the router.
+   * Whether replies have the Redis 7 format, as in release 0.5.0. Always false at cluster version
+   * 9. At that version, nodes of release 0.6.0 would otherwise order their rows differently from
+   * the router.
    */
   boolean repliesAsRedis7() {
     int version = loop.clusterClient().table().map().effectiveVersion();

@@ -25,7 +25,7 @@ public interface SearchPort {
    */
   void onGiveUp(Runnable action);
 
-  /** Runs {@code then} when the groups' keys show the client's earlier writes. */
+  /** Runs {@code then} once a query at the groups would see the client's earlier writes. */
   void beforeQuery(Runnable then);
 
   /**
@@ -48,8 +48,8 @@ public interface SearchPort {
   void saw(int group, long index);
 
   /**
-   * Releases the transaction's locks, and runs it again later; {@code late} is the error if its
-   * deadline passes.
+   * Releases the transaction's locks, and runs the transaction again later. If the deadline passes
+   * first, the client gets the error {@code late}.
    */
   void retryTransaction(Failure late);
 

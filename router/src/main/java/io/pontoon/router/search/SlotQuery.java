@@ -101,8 +101,8 @@ final class SlotQuery {
   private long advancedAt;
 
   /**
-   * Whether any part has waited for a backfill. The next two fields tell since when, and whether a
-   * part did so in the last round.
+   * Whether any part has ever waited for an index backfill. {@code backfillSince} is when the
+   * waiting began. {@code awaitsBackfill} is whether a part waited in the last round.
    */
   private boolean awaitedBackfill;
 
@@ -231,7 +231,8 @@ final class SlotQuery {
   }
 
   /**
-   * Whether the transaction itself has defined the index, which then cannot be built outside it.
+   * Whether the query's own transaction has created or altered the index. The index is then not
+   * committed, so the groups cannot build it outside that transaction.
    */
   private boolean isUncommitted() {
     return context.defining.getOrDefault(call.port().transaction(), Set.of()).contains(index.id());
@@ -452,7 +453,11 @@ final class SlotQuery {
       }
     }
 
-    /** Reserves heap for a result. It is copied when it is decoded, and again for the reply. */
+    /**
+     * Reserves heap for a result of {@code length} bytes, and returns whether it could. The
+     * reservation covers several copies, because the result is copied for decoding and again for
+     * the reply.
+     */
     private boolean reserve(int length) {
       long bytes = (long) LargeLimits.COPIES * length;
       if (!cluster.large().take(bytes)) {

@@ -84,7 +84,10 @@ record Candidate(
         : this;
   }
 
-  /** A further Sentinel port of this router, which needs an ID of its own. */
+  /**
+   * Returns the candidate for an additional Sentinel port of this router. Each Sentinel port needs
+   * its own ID.
+   */
   Candidate onPort(int port) {
     HostPort other = new HostPort(sentinel.host(), port);
     return new Candidate(

@@ -13,8 +13,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CutOff {
   /**
-   * How long a router must reach only a minority to count as cut off. Routers notice a node's death
-   * or return at different times, which must not count.
+   * How long a router must reach only a minority of the nodes before it counts as cut off. Routers
+   * notice a node's death or return at slightly different times, and such a brief difference must
+   * not cause a failover.
    */
   private static final long MINORITY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -45,8 +46,9 @@ final class CutOff {
   /** Updates the decision. {@code wasAsked} is whether a client has ever queried this Sentinel. */
   void update(Reach own, List<Peer> peers, boolean wasAsked, long now) {
     List<Peer> living = peers.stream().filter(peer -> !peer.isGone).toList();
-    // A router without known peers counts as cut off only if it reaches no node and has Sentinel
-    // clients. Those clients may know of routers that have started since it was cut off.
+    // A router that knows no other routers counts as cut off only if it reaches no node and has
+    // Sentinel clients. Those clients may know other routers that started after this router lost
+    // its connections.
     boolean seems =
         living.isEmpty()
             ? own.reached() == 0 && wasAsked

@@ -160,8 +160,9 @@ final class MasterChoice {
   }
 
   /**
-   * Whether the peer can serve clients. Its gossip state is checked too, because gossip runs on a
-   * loop that serves clients, and so reveals a hang of that loop while the peer's reports continue.
+   * Whether the peer can serve clients. The peer's reports are not enough, because they continue
+   * while a loop that serves clients hangs. Gossip runs on such a loop, so the peer's gossip state
+   * is checked too.
    */
   private boolean serves(Peer peer) {
     Report report = peer.report(now);
@@ -173,7 +174,10 @@ final class MasterChoice {
         : peer.gossip == Member.State.ALIVE || !canServe();
   }
 
-  /** Whether the master's connection has ended, as at the death of its process. */
+  /**
+   * Whether the report connection to this router has ended, as it does when the router's process
+   * dies. Also true for an unknown router.
+   */
   boolean hasFailed(Candidate router) {
     return peers.all().stream().noneMatch(peer -> peer.router.equals(router) && !peer.hasFailed());
   }

@@ -76,8 +76,8 @@ final class Peers {
 
   private boolean isReplaced(Peer peer, List<Peer> known, long now) {
     Candidate old = peer.router;
-    // A router that sends no reports never appears silent once it has restarted, because its
-    // successor accepts connections at the same address.
+    // Do not wait for a router without reports to fall silent. After a restart it never appears
+    // silent, because its successor accepts connections at the same address.
     return (peer.isSilent(now) || !old.sendsReports())
         && (replaces(self, old) || known.stream().anyMatch(other -> replaces(other.router, old)));
   }

@@ -75,7 +75,10 @@ public final class Sentinel {
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
   private final Map<Peer, ReportLink> links = new HashMap<>();
 
-  /** Completed when a stopping router has no reason to wait for a successor any longer. */
+  /**
+   * Completed when this router, which is stopping, no longer needs to wait for another router to
+   * take over as the master.
+   */
   private final CompletableFuture<Void> succeeded = new CompletableFuture<>();
 
   /** Null until the router has joined the gossip. */

@@ -154,10 +154,13 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /**
-   * Publishes a change. After a master's death, ioredis reconnects by itself, and ends for good if
-   * {@code +switch-master} arrives meanwhile. So it gets that message seconds later, as from
-   * Redis's Sentinel. A library that gives no name may be an older ioredis, or may need the message
-   * to move, and gets a shorter delay.
+   * Publishes the events for a change of the view to this client. After a master's death, {@code
+   * +switch-master} is delayed for some libraries.
+   *
+   * <p>ioredis reconnects by itself, and gives up permanently if that message arrives during the
+   * reconnect. So ioredis gets the message seconds later, as it would from Redis's Sentinel. A
+   * library that gives no name gets a shorter delay: it may be an older ioredis, or it may need the
+   * message to switch masters.
    */
   void publish(SentinelView before, SentinelView after, boolean masterHasDied) {
     if (subscribed.count() == 0) {
@@ -192,10 +195,12 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /**
-   * Closes a node-redis subscription to failure events. Called on the master while another router
-   * can serve. node-redis listens to only one Sentinel, without a timeout, and this Sentinel would
-   * hang together with the master. node-redis moves to another Sentinel when its subscription is
-   * closed, but only if it has finished connecting.
+   * Closes this connection if it is a node-redis subscription to failure events. Called on the
+   * master while another router can serve.
+   *
+   * <p>node-redis listens to only one Sentinel, without a timeout. If the master hung, its Sentinel
+   * would hang too, and node-redis would never learn of the failover. Closing the subscription
+   * makes node-redis move to another Sentinel, but only after node-redis has finished connecting.
    */
   void sendWatcherElsewhere(long now) {
     if (library.startsWith("node-redis") && subscribed.hasPattern("[-+]sdown")) {
@@ -209,7 +214,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void publish(String event, String message) {
     if (subscribed.count() > 0 && !channel.isWritable()) {
-      var _ = channel.close(); // it asks for the master again when it reconnects
+      var _ = channel.close(); // the client asks for the master when it reconnects
     } else if (subscribed.count() > 0) {
       RespWriter to = new RespWriter(256).protocol(resp3);
       subscribed.deliver(event, message, to);

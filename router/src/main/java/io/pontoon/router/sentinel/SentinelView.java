@@ -54,7 +54,7 @@ record SentinelView(
     return sentinels.stream().filter(each -> !each.router.id().equals(self.id())).toList();
   }
 
-  /** Whether another router can serve, and so its Sentinel can too. */
+  /** Whether another router is up. That router's Sentinel can then answer clients too. */
   boolean hasReplica() {
     return replicas.stream().anyMatch(each -> !each.isDown);
   }

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public interface ServedRouter {
   /**
-   * How many nodes a router reaches, of those to which every router keeps a link.
+   * A router's connectivity. {@code nodes} counts the nodes to which every router keeps a link, and
+   * {@code reached} counts those of them that this router reaches.
    *
-   * @param hasMemberList whether gossip has shown it all members once
+   * @param hasMemberList whether gossip has shown this router the complete member list at least
+   *     once
    */
   record Reach(int reached, int nodes, boolean hasMemberList) {
     boolean isMinority() {

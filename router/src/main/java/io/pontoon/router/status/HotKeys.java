@@ -105,7 +105,7 @@ public final class HotKeys {
     return header(length) + length + 2L;
   }
 
-  /** The keys of one command share its cost. */
+  /** Counts one command. Its time and bytes are divided equally among its keys. */
   private void add(List<ByteBuffer> keys, long itsMicros, long itsBytes) {
     micros.addAndGet(itsMicros);
     bytes.addAndGet(itsBytes);

@@ -9,10 +9,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the nodes have last reported to this router. Sums over the nodes that reply would fall
- * whenever one is paused, dead, restarted or removed, and exporters treat that as a reset. It has
- * one entry for each node and group that has ever reported. Thread-safe: the loops' reports arrive
- * in any order.
+ * What the nodes have last reported to this router, so that counters never decrease. A sum over
+ * only the nodes that reply would fall whenever a node is paused, dead, restarted or removed.
+ * Exporters would treat that fall as a counter reset.
+ *
+ * <p>The history has one entry for each node and group that has ever reported. Thread-safe: the
+ * loops' reports arrive in any order.
  */
 @NullMarked
 public final class NodeHistory {

@@ -60,7 +60,10 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   /** Called when another transaction holds some keys of the group's part. */
   protected abstract void conflict(int group);
 
-  /** How {@code CLIENT OUTCOME} composes the reply of the batch's command at this place. */
+  /**
+   * Returns the recipe from which {@code CLIENT OUTCOME} can later compose the reply to one
+   * transaction. {@code place} is that transaction's index in the batch.
+   */
   protected abstract byte[] recipe(T member, int place, boolean isExec);
 
   /** Called when the group's command with this index has a reply other than the expected one. */
@@ -86,7 +89,10 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     return round.isOver();
   }
 
-  /** Aborts an attempt that some group has not granted and never will. */
+  /**
+   * Aborts this attempt and runs {@code then}, unless the attempt is already over. Some group must
+   * be certain never to grant its part.
+   */
   protected final void giveUp(Runnable then) {
     if (!isOver()) {
       round.abort();
@@ -117,7 +123,10 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
         late("CLUSTERDOWN The cluster is down: slots kept leaving", group));
   }
 
-  /** The error for a cause that has lasted until the deadline. */
+  /**
+   * Returns the error for an obstacle at this group that has lasted beyond the deadline. {@code
+   * cause} is the beginning of the error text.
+   */
   protected static Failure late(String cause, int group) {
     return Failure.of(cause + " group " + group + " for longer than the deadline; not executed");
   }

@@ -15,7 +15,10 @@ final class CommandBatch implements Runnable {
   private final Endings endings;
   final TransactionBatch<ClientTransaction> batch;
 
-  /** Whether an attempt has encountered a lock, so that the groups are asked one at a time. */
+  /**
+   * Whether an earlier attempt has encountered a lock. Later attempts then ask the groups one at a
+   * time.
+   */
   boolean contended;
 
   private CommandBatch(Endings endings, TransactionBatch<ClientTransaction> batch) {

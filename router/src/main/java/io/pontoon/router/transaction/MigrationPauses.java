@@ -37,12 +37,11 @@ public final class MigrationPauses {
 
   /**
    * Records that a slot move has aborted an attempt, and requests a pause of migrations if needed.
-   * Aborts by a single stuck slot do not justify pausing all moves, unless the aborted attempt was
-   * long.
+   * A single stuck slot does not justify pausing all moves, unless the aborted attempt was long.
    *
-   * @return the nanoseconds by which to extend the deadline. The first long attempt is refunded in
-   *     full, and later ones only until the refunds total one deadline, because the slot may never
-   *     finish moving
+   * @return the nanoseconds by which to extend the transaction's deadline. The first long attempt
+   *     extends it by the attempt's full duration. Later long attempts extend it only until the
+   *     extensions total one deadline period, because the slot may never finish moving
    */
   long aborted(Aborts aborts, long deadline, long attemptNanos) {
     ClusterClient cluster = loop.clusterClient();
@@ -64,8 +63,8 @@ public final class MigrationPauses {
   }
 
   /**
-   * Keeps renewing the pause of migrations until the attempt is over, since the attempt may wait
-   * for locks for longer than one pause. Renewal continues for one more deadline period, so that an
+   * Renews the pause of migrations until the attempt is over. An attempt may wait for locks for
+   * longer than one pause lasts. Renewal stops one deadline period after {@code deadline}. So an
    * attempt that begins just before {@code deadline} gets as much time as any other.
    */
   void renew(Aborts aborts, long deadline, BooleanSupplier isOver) {

@@ -21,13 +21,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The router's side of the commit protocol, for one attempt of one transaction. The owner enlists
- * the groups, may {@link #lock} keys any number of times, then has the groups {@link #prepare}. The
- * transaction is committed exactly when every group has granted a part that does not merely hold
- * keys; no other record says so.
+ * The router's side of the commit protocol, for one attempt of one transaction. The {@link Owner}
+ * enlists the groups, and may {@link #lock} keys any number of times. It then has the groups {@link
+ * #prepare} their final parts. The transaction is committed exactly when every group has granted
+ * its final part. A part that only locks keys does not count. There is no separate commit record.
  *
- * <p>No deadlock: a part waits for a lock only while the transaction cannot be waited for in a
- * group with a higher number. See {@link Order}. Owned by one loop.
+ * <p>Deadlocks are avoided by ordering the groups by ID. A part may wait for a lock only if no
+ * other transaction can be waiting for this transaction in a group with a higher ID. See {@link
+ * Order}. Owned by one loop.
  */
 @NullMarked
 public final class PrepareRound {
@@ -127,7 +128,7 @@ public final class PrepareRound {
      */
     void onNoVote(int group, Failure failure);
 
-    /** Whether a part that was refused because slots have moved is to be sent again. */
+    /** Whether the round resends a part that its group has refused because slots have moved. */
     default boolean repeatsMovedPart() {
       return false;
     }
@@ -139,9 +140,12 @@ public final class PrepareRound {
   private final long slotsEpoch;
 
   /**
-   * Maps each participating group to an index of its log from before any other group learned that
-   * it participates. Another group's leader may make the group abort before its part is even sent.
-   * The index lets the group refuse the late part even after it has forgotten that abort.
+   * For each participating group, an index of that group's log. The index was taken before any
+   * other group learned that the group participates.
+   *
+   * <p>Another group's leader may make the group abort the transaction before the group's part is
+   * even sent. By this index the group can refuse the late part, even after it has forgotten the
+   * abort.
    */
   private final TreeMap<Integer, Long> known = new TreeMap<>();
 
@@ -164,8 +168,8 @@ public final class PrepareRound {
   private long number;
 
   /**
-   * Whether the round began by locking, in which case a group that vetoes a part may still hold
-   * keys.
+   * Whether the round began by locking keys. If so, a group that vetoes a later part may still hold
+   * those locks.
    */
   private boolean hasLocked;
 
@@ -189,7 +193,9 @@ public final class PrepareRound {
     return phase == Phase.COMMITTED || phase == Phase.ABORTED || phase == Phase.IN_DOUBT;
   }
 
-  /** Whether the last parts are in flight, so that only the votes can end it. */
+  /**
+   * Whether the final parts are in flight. Only the groups' votes can then decide the transaction.
+   */
   public boolean isPreparing() {
     return phase == Phase.PREPARING;
   }
@@ -349,7 +355,10 @@ public final class PrepareRound {
     }
   }
 
-  /** Commits parts whose commands are executed and answered only now. */
+  /**
+   * Commits a transaction whose commands the groups execute only at the commit. {@code listener}
+   * receives the groups' replies.
+   */
   void commitForReplies(@Nullable EventOrder events, Endings.Listener listener) {
     enter(Phase.COMMITTED);
     endings.commit(number, List.copyOf(asked), events, listener);

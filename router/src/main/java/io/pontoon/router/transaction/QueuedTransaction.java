@@ -33,9 +33,9 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
   }
 
   /**
-   * Returns the timing of a client's command: that of the sink if it has one, and otherwise that of
-   * the session. The sink has it if the command was first sent to one group, before its slots moved
-   * to different groups.
+   * Returns the timing of a client's command. The sink's timing is used if it has one, and
+   * otherwise the session's timing. A sink has a timing if the command was first sent to one group,
+   * and its slots then moved to different groups.
    */
   static Timing timingOf(Submitter session, ReplySink sink) {
     return (sink.timing().equals(Timing.NONE) ? session.timing() : sink.timing()).keep();
@@ -72,10 +72,10 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
   }
 
   /**
-   * Called when the outcome is unknown.
+   * Called when the transaction's outcome is unknown.
    *
-   * @param errors gives the error of each of its commands in turn, given whether that is a MULTI
-   *     block
+   * @param errors returns the error for one command; call it for each of the transaction's commands
+   *     in order. Its argument is whether that command is a MULTI block
    */
   protected void inDoubt(Function<Boolean, Failure> errors) {
     sink.onError(errors.apply(false));

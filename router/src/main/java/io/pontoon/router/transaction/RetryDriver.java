@@ -24,11 +24,12 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
   /**
    * The behavior that differs between kinds of transactions.
    *
-   * @param attempts makes, for a new batch, the action that begins each of its attempts
+   * @param attempts given a new batch, returns the action that begins each attempt of that batch
    * @param timedOut the failure for a transaction whose deadline passes in the queue
    * @param turnNanos the longest time for which a batch keeps others waiting
-   * @param deferred whether a batch that follows another begins in a later turn of the loop, as it
-   *     must if an attempt can end without leaving the stack
+   * @param deferred whether a batch that follows another begins in a later turn of the loop. That
+   *     is required if an attempt can end synchronously, because the batches would otherwise
+   *     recurse
    */
   public record Policy<T extends QueuedTransaction<T>>(
       Function<TransactionBatch<T>, Runnable> attempts,

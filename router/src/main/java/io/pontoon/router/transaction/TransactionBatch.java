@@ -19,7 +19,10 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
   private final Runnable attempt;
   private List<T> members;
 
-  /** The batch's claim on its keys in the queue; null if nothing can wait for it there. */
+  /**
+   * The batch's claim on its keys in the {@link TransactionQueue}; null if the batch has bypassed
+   * the queue.
+   */
   private TransactionQueue.@Nullable Batch<T> claim;
 
   TransactionBatch(
@@ -92,8 +95,8 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
   }
 
   /**
-   * Handles a failure that had no effect. If there are several members, each starts again alone,
-   * since perhaps only one caused it.
+   * Handles a failed attempt that had no effect. A single transaction gets the failure. Several
+   * transactions are each retried alone, since perhaps only one of them caused the failure.
    */
   public void fail(Failure failure) {
     if (members.size() == 1) {

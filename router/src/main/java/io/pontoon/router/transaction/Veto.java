@@ -13,7 +13,10 @@ public sealed interface Veto {
   /** The group's refusal. */
   record Refused(Refusal why) implements Veto {}
 
-  /** A planned command does not have the expected reply; see {@code Conditions} for the index. */
+  /**
+   * A planned command has returned a different reply than the plan expects. {@code index}
+   * identifies the command; see {@code Conditions}.
+   */
   record Stale(int index) implements Veto {}
 
   /** The group has replied with an error. */

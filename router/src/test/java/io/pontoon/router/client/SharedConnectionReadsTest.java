@@ -43,7 +43,8 @@ class SharedConnectionReadsTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 200})
   void shortRunsAndBulkLoadsDoNotPauseReads(int steps) {
-    // A connection may have many commands in flight only once its replies have been short.
+    // Warm up the connection first. It may have many commands in flight only after the router has
+    // seen that its replies are short.
     assertEquals(counts(1, 1000), client.send(INCR.repeat(1000)).replies());
     sendBehindRun(steps);
     assertEquals(0, client.unread());

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 
 /** The safety rules of the commit protocol, on all paths through the phases. */
 class PrepareRoundTest {
-  /** The phases that can follow {@code start} on paths that avoid these. */
+  /**
+   * Returns the phases that are reachable from {@code start} without entering an {@code avoided}
+   * phase.
+   */
   private static Set<Phase> after(Phase start, Phase... avoided) {
     Set<Phase> reached = EnumSet.noneOf(Phase.class);
     ArrayDeque<Phase> open = new ArrayDeque<>(List.of(start));

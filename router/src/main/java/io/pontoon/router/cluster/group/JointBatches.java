@@ -6,9 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The batches of one link that were sent in joint rounds. The lane may have refused such a round as
- * a whole. So until its decision is known, no batch is resent alone: it could be executed without
- * the earlier commands of its run.
+ * The batches that one group's link has sent in joint rounds. A joint round is one message with
+ * both key reservations and commands, which the receiving lane accepts or refuses as a whole. No
+ * batch is resent until the lane's decision is known. A batch that was resent alone could be
+ * executed without the earlier commands of its run.
  */
 @NullMarked
 public final class JointBatches {
@@ -44,8 +45,9 @@ public final class JointBatches {
   }
 
   /**
-   * Whether an empty batch is still unanswered. Such a batch belongs to a refused round. The cause
-   * may be an expired router session, which a later reservation would not detect.
+   * Whether an empty batch is still unanswered. A batch is emptied when its joint round is refused.
+   * The refusal may mean that the router's session has expired, and a later reservation would not
+   * detect that.
    */
   boolean hasEmptyBatch() {
     for (int i = 0; i < ordered.size(); i++) {
@@ -76,8 +78,9 @@ public final class JointBatches {
   }
 
   /**
-   * Called when the lane has dropped the round. Its batches are resent empty, so that the session
-   * has no gap, and the sinks of their commands are added to {@code notTried}.
+   * Called when the lane has refused a joint round. The round's batches are resent without their
+   * commands, so that the session's sequence numbers have no gap. The sinks of the removed commands
+   * are added to {@code notTried}.
    */
   public void refused(long round, List<ReplySink> notTried) {
     for (int i = 0; i < ordered.size(); i++) {

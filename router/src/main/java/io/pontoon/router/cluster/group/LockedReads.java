@@ -67,9 +67,9 @@ final class LockedReads {
   }
 
   /**
-   * Receives the reply to a read that went through the log, which satisfies every consistency level
-   * except ALL. At ALL the reply is kept while the read is sent once more. Even if that second read
-   * finds the keys locked again, it proves that all voters have caught up.
+   * Receives the reply to a read that went through the log. That reply satisfies every consistency
+   * level except ALL. At ALL the reply is kept, and the read is sent a second time. The second read
+   * proves that all voters have caught up, even if it finds the keys locked again.
    */
   private final class Queued implements ReplySink {
     private final MovedCommand read;

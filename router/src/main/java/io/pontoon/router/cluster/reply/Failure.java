@@ -54,12 +54,15 @@ public record Failure(Kind kind, String text) {
     WRONGPASS,
     WRONGTYPE,
     ERR,
-    /** The router took the command back because slots have moved. Its code is TRYAGAIN. */
+    /**
+     * The router has withdrawn the command because slots have moved. The error code is TRYAGAIN.
+     */
     SLOTS_MOVED,
-    /** Values cannot travel between groups in one message. Its code is ERR. */
+    /** The values are too large to travel between groups in one message. The error code is ERR. */
     TOO_LARGE,
     /**
-     * The command must be planned, because it reaches keys that it does not name. Its code is ERR.
+     * The command needs keys that it does not name, so the router must plan it. The error code is
+     * ERR.
      */
     NEEDS_OTHER_KEYS,
     /** Any other error code. */
@@ -106,7 +109,10 @@ public record Failure(Kind kind, String text) {
     return kind == Kind.INDETERMINATE;
   }
 
-  /** The token by which the outcome of an indeterminate write can be queried; null if none. */
+  /**
+   * The token with which a client can query the outcome of an indeterminate write; null if the
+   * error text has no token.
+   */
   public @Nullable OutcomeToken token() {
     String[] words = text.split(" ", 3);
     return isIndeterminate() && words.length > 1 ? OutcomeToken.parse(words[1]) : null;
@@ -134,7 +140,10 @@ public record Failure(Kind kind, String text) {
     return new Failure(Kind.OTHER, ABORTED + reason);
   }
 
-  /** The reason for which an EXEC was aborted, or else this failure. */
+  /**
+   * If this failure is an aborted EXEC, returns the failure that caused the abort. Otherwise
+   * returns this failure.
+   */
   public Failure cause() {
     return text.startsWith(ABORTED) ? of(text.substring(ABORTED.length())) : this;
   }

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Receives the reply of a script that a full disk kept out of the log, and that was sent again as a
- * read. As in Redis, it then fails only if it tries to write.
+ * Receives the reply to a script that the router has resent as a read, because a full disk kept the
+ * script out of the log. As in Redis, the script then fails only if it tries to write.
  */
 @NullMarked
 public final class ScriptAsRead implements ReplySink {

@@ -61,9 +61,9 @@ public final class ArchiveCommands {
   }
 
   /**
-   * Returns the prefix for the names of a forked cluster's timelines: a hash of the fork's name. A
-   * fork inherits the original cluster's timeline and archiver run with the data, and the prefix
-   * distinguishes its own timelines from inherited ones.
+   * Returns the prefix for the timeline names of a forked cluster. The prefix is a hash of the
+   * fork's name. A fork's data includes the timeline and the archiver run of the original cluster.
+   * The prefix lets the fork tell its own timelines from inherited ones.
    */
   private static String timelinePrefix(String fork) {
     CRC32C hash = new CRC32C();

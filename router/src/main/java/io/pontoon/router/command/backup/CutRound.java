@@ -112,7 +112,7 @@ final class CutRound {
     } else if (step == Kind.HOLD) {
       held.put(leader.group(), leader);
     } else if (!leader.equals(held.get(leader.group()))) {
-      return; // The leader has changed; its hold may not have overlapped the others.
+      return; // A new leader's pause may not have overlapped the other groups' pauses.
     }
     awaited.remove(leader.group());
   }

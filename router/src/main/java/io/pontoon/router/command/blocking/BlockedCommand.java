@@ -34,11 +34,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's command that may wait for its keys, with one {@link BlockedPart} for each group.
+ * One client's blocking command, with one {@link BlockedPart} for each group that has one of its
+ * keys.
  *
- * <p>A <em>direct</em> command has its keys in one group, which stores and executes it, so the
- * router only waits and delivers the reply. Any other command waits in the queue of each key. A
- * group notifies it when its turn comes at a key, and it then tries to take an element. If another
+ * <p>A <em>direct</em> command has all its keys in one group. That group stores and executes the
+ * command, so the router only waits and delivers the reply.
+ *
+ * <p>Any other command waits in a queue at each of its keys. When the command's turn comes at a
+ * key, the key's group notifies the router. The router then tries to take an element. If another
  * client was quicker, the command keeps its places in the queues.
  */
 @NullMarked
@@ -288,7 +291,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Handles the groups' replies on whether a key has an element that no earlier client waits for.
+   * Handles the groups' replies to a probe. Each reply names a key with an available element, if
+   * the group has one. An element is not available if an earlier client waits for it.
    */
   private void onProbed(byte[][] replies) {
     if (isOver()) {
@@ -346,8 +350,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Tries to take an element. A pop for one key's turn omits the keys that it does not need, so it
-   * can often be executed by a single group.
+   * Tries to take an element. If the turn names a key, the pop is rewritten without the keys that
+   * this turn does not need. A single group can then often execute the pop.
    */
   private void take(Turn turn) {
     enter(Phase.TAKE);
@@ -402,7 +406,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       } else if (!ReplyScan.isNil(from, offset)) {
         deliver(pop, from, offset, length);
       } else if (wokenWith != null) {
-        deliver(null, wokenWith, 0, wokenWith.length); // The entries have been deleted.
+        // The entries that woke the XREAD have since been deleted.
+        deliver(null, wokenWith, 0, wokenWith.length);
       } else {
         foundNothing();
       }
@@ -462,7 +467,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
         return;
       }
       if (wokenWith != null && !failure.is(Failure.Kind.WRONGTYPE)) {
-        deliver(null, wokenWith, 0, wokenWith.length); // A retry with $ would miss these entries.
+        // Deliver the entries that woke the XREAD. A client that retried with $ would miss them.
+        deliver(null, wokenWith, 0, wokenWith.length);
       } else if (mayRetry && ending) {
         gotNothing();
       } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
@@ -530,9 +536,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       return;
     }
     if (!at.equals(tried.at) && turns.stream().noneMatch(other -> at.equals(other.at))) {
-      // A probe does not see the writes of an acknowledged transaction whose commit is still in
-      // flight. So if the command has not blocked at this group yet, this key and the keys listed
-      // before it may have had elements all along.
+      // A probe does not see an acknowledged transaction whose commit is still in flight. So if the
+      // command has not blocked at this group yet, the probe may have missed elements. The turn
+      // then also tries the keys that the command lists before this key.
       turns.add(new Turn(at, key, pops() && !at.hasBlocked() && !blocking.isCongested()));
     }
     if (phase == Phase.WAIT) {
@@ -589,8 +595,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Gives the client its reply. Popped elements are put back if it has left, and held while its
-   * earlier commands have no replies.
+   * Gives the client its reply. If the client has left, popped elements are put back. If the
+   * client's earlier commands have no replies yet, the router keeps the popped elements until they
+   * do.
    *
    * @param pop the attempt that has produced the reply; null unless the command is a pop
    */
@@ -769,8 +776,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Ends the command's wait. If an element may already have been taken, the reply still comes from
-   * the group that stores a direct command, or from the attempt in flight.
+   * Ends the command's wait. An element may already have been taken, so the reply is not always
+   * immediate. A direct command gets its reply from its group. A command with an attempt in flight
+   * gets the result of that attempt.
    */
   @Override
   public void end(@Nullable String text) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One group's part of a {@link BlockedCommand}: the entire command, or a wait for that group's
- * keys. It has a new {@link GroupWait} each time it is sent, and is sent again when the group has
- * forgotten it.
+ * keys. The part is sent again when the group has forgotten it. Each transmission has a new {@link
+ * GroupWait}.
  */
 @NullMarked
 final class BlockedPart implements GroupWait.Owner {

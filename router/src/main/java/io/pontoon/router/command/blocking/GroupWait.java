@@ -12,11 +12,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a command that may block at one group, until that group no longer holds its wait.
+ * Tracks a command that may block at one group, until the group no longer stores the command.
  *
- * <p>The object can outlive the client. Once it is {@linkplain #abandon abandoned} it tracks the
- * command beyond any deadline, cancels the wait, retries the cancellation until the group has
- * applied it, and has popped elements put back.
+ * <p>This object can outlive the client. Once the wait is {@linkplain #abandon abandoned}, the
+ * object cancels it at the group. The cancellation is retried without a deadline until the group
+ * has applied it. Any elements that the command has popped meanwhile are put back.
  */
 @NullMarked
 final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
@@ -201,7 +201,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  /** Stops waiting for a result, and leaves the wait to its group. */
+  /** Stops waiting for a result, without sending a cancellation to the group. */
   void close() {
     done = true;
     late.over(group, id);

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Cancels the waits of moves and consumer group reads whose clients got INDETERMINATE. The group
- * keeps each result, so that {@code CLIENT OUTCOME} can report it; only small and recent results
- * stay. One for each loop.
+ * Cancels blocked list moves and XREADGROUP commands whose clients got INDETERMINATE. Such a
+ * command may already have been executed. Its group then keeps the result for {@code CLIENT
+ * OUTCOME}, as long as the result is small and recent. One for each loop.
  */
 @NullMarked
 final class KeptOutcomes {

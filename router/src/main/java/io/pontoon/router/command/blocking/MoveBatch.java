@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a pipeline of identical blocking moves (BLMOVE, BRPOPLPUSH) in one log entry, without
- * blocking. The copies after the first stay in the client's input, and get their replies when they
- * are dispatched. A copy that has found nothing has had no effect, so it is dispatched as usual.
- * Pops are not batched, because their elements must be put back when the client leaves.
+ * blocking. Only the first move has been dispatched when the batch runs. Each later move stays in
+ * the client's input, and gets its stored reply when it is dispatched. A move that found no element
+ * had no effect, so it is dispatched as usual. Pops are not batched, because their elements must be
+ * put back when the client leaves.
  */
 @NullMarked
 final class MoveBatch implements BlockedClient.Waiting {

@@ -98,10 +98,13 @@ public final class MoveChains {
   }
 
   /**
-   * Delays one reply. It polls each list of the chain in turn, until the list is empty or its
-   * blocked clients have been served. Each list is read at least once, because the read waits for
-   * the lock of the transaction that moves an element into the list. That transaction's commit also
-   * runs the blocked moves within the list's own group.
+   * Delays one reply until a chain of blocked moves has run. The lists of the chain are polled one
+   * after the other. Polling moves on when the list is empty, or when its blocked clients have been
+   * served.
+   *
+   * <p>Each list is read at least once. That read waits for the lock of any transaction that is
+   * moving an element into the list. The commit of such a transaction also runs the blocked moves
+   * within the list's group.
    */
   private final class Delay implements ReplySink {
     private final ArrayDeque<Link> links;

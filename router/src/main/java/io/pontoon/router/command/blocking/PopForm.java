@@ -29,8 +29,8 @@ record PopForm(String push, boolean counted, int database) {
   private static final int COMMAND_BYTES = 256 << 10;
 
   /**
-   * Returns null for commands that remove nothing (XREAD), or that keep a copy (BLMOVE,
-   * XREADGROUP).
+   * Returns how to undo this command, or null if it needs no undo. XREAD needs none because it
+   * removes nothing. BLMOVE and XREADGROUP need none because their elements stay stored.
    */
   static @Nullable PopForm of(CommandSpec spec, Args args, int database) {
     if (spec.across() != Across.POP || !spec.has(CommandSpec.Flag.BLOCKING)) {

@@ -14,11 +14,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The masters that one client is shown when it asks for the Redis Cluster topology. Each is an
+ * The masters that one client is shown when it asks for the Redis Cluster topology. A master is an
  * address at which clients are served: a lane of a node, or the process that answers this client.
  *
- * <p>Unless all nodes have client ports, a router is the only master. A node with a client port is
- * also reported in place of leaders that have no client port, since it forwards their commands.
+ * <p>A router reports itself as the only master, unless all nodes have client ports. A node's
+ * client port reports itself in place of each leader that has no client port, and forwards commands
+ * to those leaders.
  */
 @NullMarked
 final class ClusterMasters {
@@ -104,8 +105,8 @@ final class ClusterMasters {
   }
 
   /**
-   * The master that represents this process. It is not among {@link #all} if this is a router that
-   * directs clients to the nodes.
+   * The master that represents this process. A router that directs clients to the nodes does not
+   * list this master in {@link #all}.
    */
   Master self() {
     return self;

@@ -59,8 +59,8 @@ public final class RaftCommands {
   }
 
   /**
-   * Writes the status of this node's replica, or else the leader's, or else that of the replica
-   * with the highest term.
+   * Writes the status of one replica of the group. This node's replica is preferred, then the
+   * leader, and then the replica with the highest term.
    */
   private void status(ClusterStatus cluster, int id, RespWriter to) {
     if (cluster.map() == null || cluster.map().group(id) == null) {
@@ -101,7 +101,10 @@ public final class RaftCommands {
     };
   }
 
-  /** Executes the write with the client's permissions, and replaces its reply unless it fails. */
+  /**
+   * {@code RAFT RAFT_REPLICATE}: executes the write in the arguments with the client's permissions.
+   * If the write succeeds, the client gets this command's own reply instead of the write's reply.
+   */
   private void replicate(Request request) {
     Args args = request.args();
     if (args.count() < 2) {

@@ -84,7 +84,10 @@ final class RuleRequest {
             });
   }
 
-  /** Waits for the outcome. {@code latest} is the meta group's latest change when it replied. */
+  /**
+   * Polls the cluster map until it shows the outcome of the request. {@code latest} is the number
+   * of the newest rule change that the meta group had when it replied.
+   */
   private void await(long found, long latest) {
     ClusterRules rules = rules();
     RuleChange change = rules.change();

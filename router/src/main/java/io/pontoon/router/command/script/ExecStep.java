@@ -96,9 +96,9 @@ final class ExecStep extends ScriptStep {
   }
 
   /**
-   * Returns false for a block that publishes and runs in the group that owns the pub/sub channels.
-   * That group would deliver the message immediately, perhaps before the client's earlier writes to
-   * other groups are done.
+   * Returns false if the block may publish and runs in the group that owns the pub/sub channels.
+   * That group would deliver the message immediately. The message could then overtake the client's
+   * earlier writes to other groups.
    */
   @Override
   protected boolean isCertain() {
@@ -110,8 +110,8 @@ final class ExecStep extends ScriptStep {
 
   /**
    * A block with SPUBLISH must be the last step of its run. A group that does not own slot 0
-   * returns the block's message to the router for publishing, but would publish a later step's
-   * message immediately, out of order.
+   * returns the block's message to the router, which publishes it later. But the same group would
+   * publish a later step's message immediately, so the two messages would be reordered.
    */
   @Override
   protected boolean endsRun() {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A script, or a MULTI block with scripts or PUBLISH, as a step of a pipeline. It goes to a group
- * if one can run it. If the group's refusal is final, the router plans it.
+ * A pipeline step for a script, or for a MULTI block with scripts or PUBLISH. The step is sent to a
+ * group if a single group can run it. If the group refuses the step and resending cannot help, the
+ * router plans the step.
  */
 @NullMarked
 abstract class ScriptStep extends Step {
@@ -78,7 +79,7 @@ abstract class ScriptStep extends Step {
     ClientContext client = request.client();
     client.loop().counters().scriptSent();
     if (client.isSubscribed()) {
-      client.pushes().awaitReply(request.reply()); // its messages must come after its reply
+      client.pushes().awaitReply(request.reply()); // the script's messages must follow its reply
     }
     return request.with(its.row(), its.args());
   }

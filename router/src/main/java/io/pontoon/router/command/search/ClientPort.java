@@ -56,7 +56,10 @@ final class ClientPort implements SearchPort {
     return QueryStep.NO_TRANSACTION;
   }
 
-  /** A write continues after its client has left, as it would in Redis. */
+  /**
+   * Whether the command should stop because its client has left. A write never stops early, as in
+   * Redis.
+   */
   @Override
   public boolean isOver() {
     return (client.isClosed() || client.transport().hasGivenUp()) && !request.spec().isWrite();
@@ -138,7 +141,10 @@ final class ClientPort implements SearchPort {
     }
   }
 
-  /** Reports each reply's log index to the session, so that its later reads are no older. */
+  /**
+   * Passes on each reply, and reports the reply's log index to the client's session. The client's
+   * later reads then never see older data.
+   */
   private record Observed(ClientSession session, ReplySink sink) implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {

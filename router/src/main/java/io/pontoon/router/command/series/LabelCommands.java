@@ -88,7 +88,8 @@ public final class LabelCommands {
   public void plan(
       Planner planner, Caller caller, CommandSpec spec, Args args, Consumer<byte[]> done) {
     if (loop.dispatcher().groups().length < loop.clusterClient().table().owners().length) {
-      // At a node's own port a transaction has only that node's groups, as in Redis Cluster.
+      // A transaction at a node's own client port covers only that node's groups, as in Redis
+      // Cluster. A label query needs all groups, so it is refused.
       done.accept(
           Failure.of("ERR " + spec.quoted() + " in MULTI or a script needs a router").reply());
       return;

@@ -88,8 +88,8 @@ final class LabelPhase {
   }
 
   /**
-   * Merges the groups' replies to a slice. {@code lastInput} is the key of the slice's last
-   * payload, unless the slice included all remaining ones.
+   * Merges the groups' replies to one slice. If the slice's request carried only some of the
+   * remaining inputs, {@code lastInput} is the key of the last input sent. Otherwise it is null.
    */
   private void merge(byte[][] replies, @Nullable String lastInput) {
     if (ReplyScan.isError(replies[0], 0)) {

@@ -37,7 +37,7 @@ record FetchedInfo(CommandTable table, SearchHandlers search, ScriptCommands scr
         : all.stream().filter(sections::contains).toList();
   }
 
-  /** Passes on the fields of each of these sections. */
+  /** Fetches the fields of these INFO sections, and passes them to {@code then} by section name. */
   void fetch(
       List<String> sections,
       ClientContext client,

@@ -144,11 +144,13 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
   }
 
   /**
-   * Whether this INFO is probably part of a client library's connection handshake, and so should
-   * succeed without a key count. INFO normally fails if the keys cannot be counted, because
-   * monitoring reads a missing count as zero. But some libraries send a plain INFO on each new
-   * connection, which must work while other groups still serve. redis_exporter sends a plain INFO
-   * only after its INFO ALL has failed, and is refused again.
+   * Whether this INFO is probably part of a client library's connection handshake. Such an INFO
+   * succeeds even if the keys cannot be counted.
+   *
+   * <p>Any other INFO fails in that case, because monitoring reads a missing count as zero. But
+   * some libraries send a plain INFO on each new connection, and must be able to connect while some
+   * groups still serve. redis_exporter also sends a plain INFO, but only after its INFO ALL has
+   * failed. That second INFO fails too.
    */
   private static boolean isHandshake(Set<String> sections, @Nullable ClusterStatus cluster) {
     if (!InfoReply.areDefault(sections) || cluster == null || cluster.map() == null) {
@@ -178,8 +180,9 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
   }
 
   /**
-   * Passes on, for each database, how many keys it has in all groups and how many of them expire;
-   * null when a group did not reply, and for a private keyspace, since most keys belong to others.
+   * Passes two counts for each database to {@code then}: the keys in all groups, and the keys with
+   * a TTL. Passes null if a group did not reply. A client with a private keyspace also gets null,
+   * because most of the counted keys belong to other users.
    */
   private void keyspace(ClientContext client, Consumer<long @Nullable []> then) {
     if (client.clusterClient().table() == null || client.state().keyspace() != null) {

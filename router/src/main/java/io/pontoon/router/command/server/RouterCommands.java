@@ -121,7 +121,10 @@ public final class RouterCommands {
     to.simple("RESET");
   }
 
-  /** Waits for the client's earlier commands, unless it is part of a script or a transaction. */
+  /**
+   * Wraps a handler so that it waits for the client's earlier commands. A command within a script
+   * or a transaction does not wait.
+   */
   private static Handler afterEarlier(Handler command) {
     return request -> {
       if (request.reply().parts() != null) {

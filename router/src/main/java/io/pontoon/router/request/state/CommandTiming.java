@@ -130,19 +130,23 @@ public final class CommandTiming implements Timing {
     isIncomplete = true;
   }
 
-  /** Records that the router has executed one of the commands of its transaction. */
+  /** Records a command that the router has executed itself within this transaction or script. */
   void called(Calls call, List<SlowCall> slow) {
     inner().addOwn(call, slow);
   }
 
   /**
-   * For EXEC, maps the row IDs of the queued commands to those of the rows that the client named.
+   * Sets the names under which the commands of an EXEC are reported. The map leads from the row ID
+   * of each queued command to the row ID that the client named.
    */
   public void namedRows(Map<Integer, Integer> byQueuedId) {
     namedRows = byQueuedId;
   }
 
-  /** The ID by which the client knows a command that was executed within this one. */
+  /**
+   * Returns the row ID that the client named for a command within this EXEC, given the row ID that
+   * was executed.
+   */
   int namedRow(int executedId) {
     return namedRows == null ? executedId : namedRows.getOrDefault(executedId, executedId);
   }

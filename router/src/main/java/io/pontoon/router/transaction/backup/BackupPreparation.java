@@ -28,8 +28,8 @@ final class BackupPreparation {
     void ready();
 
     /**
-     * Called if the check failed but another may succeed. The client gets {@code error} if there is
-     * no time for one.
+     * Called if the check has failed, but may succeed when it is repeated. The client gets {@code
+     * error} if no time is left to repeat the check.
      */
     void notYet(String error);
 

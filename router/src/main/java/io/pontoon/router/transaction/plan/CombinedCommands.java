@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Plans a pipeline's commands as one call, and one by one if a group refuses that call. */
+/**
+ * Plans several commands of a pipeline as one combined call. If a group refuses the combined call,
+ * the commands are planned one by one.
+ */
 @NullMarked
 public final class CombinedCommands implements Procedure {
   private final LinkedCommands.Combined combined;
@@ -18,7 +21,10 @@ public final class CombinedCommands implements Procedure {
     this.separately = separately;
   }
 
-  /** The procedure's reply must be an array of its commands' replies. */
+  /**
+   * Returns a procedure that combines these commands, or {@code separately} itself if they cannot
+   * be combined. The reply of {@code separately} must be an array of its commands' replies.
+   */
   public static Procedure of(KnownCommands separately) {
     List<KnownCommands.Command> commands = separately.commands();
     LinkedCommands.Combined combined =

@@ -15,8 +15,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a plan's last SCAN page that it has not written since. All keys are locked, so these
- * exist, and deleting one needs no trial.
+ * Remembers the keys that a plan's last SCAN has returned, except keys that the plan has written
+ * since. A plan that scans has locked all keys, so the remembered keys still exist. The reply to
+ * deleting one of them is therefore known without a trial.
  */
 @NullMarked
 final class ListedKeys {
@@ -46,7 +47,7 @@ final class ListedKeys {
     }
   }
 
-  /** The reply to a call that deletes one listed key; else null. */
+  /** If the call deletes a single remembered key, returns the call's reply; otherwise null. */
   byte @Nullable [] reply(Call call) {
     return !keys.isEmpty()
             && call.keys.size() == 1

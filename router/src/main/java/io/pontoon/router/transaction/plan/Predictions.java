@@ -26,8 +26,8 @@ final class Predictions {
   private final Map<ByteBuffer, ArrayDeque<Call>> expected = new HashMap<>();
 
   /**
-   * Adds a call and returns it. For a read that only repeats the previous call, returns that one
-   * instead.
+   * Adds an expected call and returns it. If the call is a read that repeats the last expected call
+   * on its key, nothing is added and that earlier call is returned.
    */
   Call add(Call call) {
     ArrayDeque<Call> first = expected.get(call.keys.getFirst());

@@ -89,8 +89,9 @@ public final class Prefetch {
   }
 
   /**
-   * Adds the reads that a transfer between groups will make, and answers them with replies of the
-   * previous prefetch or with guesses. Returns false if some read has neither.
+   * Adds the reads that a transfer of values between groups will make. Each read is answered with a
+   * reply from the previous prefetch, or else with a guess. Returns false if a read can be answered
+   * in neither way.
    */
   private boolean addQuestions(TransactionParts parts, int flags) {
     for (Part part : parts.parts()) {
@@ -149,7 +150,10 @@ public final class Prefetch {
     planner.later(replied);
   }
 
-  /** The calls whose replies are unknown, and the writes on which those depend. */
+  /**
+   * Returns the calls that a trial must execute: the calls whose replies are unknown, and the
+   * earlier writes to their keys.
+   */
   private static List<Call> needed(List<Call> calls) {
     Set<ByteBuffer> keys = new HashSet<>();
     List<Call> needed = new ArrayList<>();

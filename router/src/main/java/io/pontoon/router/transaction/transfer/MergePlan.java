@@ -53,7 +53,10 @@ final class MergePlan implements Transfer {
 
   private int to;
 
-  /** {@code onTooLarge} runs if the next attempt needs another transfer. */
+  /**
+   * {@code onTooLarge} runs if the data is too large to merge in slices. The next attempt must then
+   * use another kind of {@link Transfer}.
+   */
   MergePlan(
       TransferRows rows,
       CommandSpec spec,

@@ -18,7 +18,8 @@ public interface Transfer {
   record AskAgain() implements Step {}
 
   /**
-   * The command needs keys that it does not name: begin again at {@link #ask}, or in a new attempt.
+   * The command needs keys that it does not name. The caller must begin again at {@link #ask}, or
+   * start a new attempt.
    */
   record NeedsKeys() implements Step {}
 
@@ -49,7 +50,10 @@ public interface Transfer {
     throw new IllegalStateException("no reply is awaited");
   }
 
-  /** Whether it handles error replies to its reads itself; if not, one ends the command. */
+  /**
+   * Whether this transfer handles error replies to its reads itself. If not, any error reply ends
+   * the command.
+   */
   default boolean expectsErrors() {
     return false;
   }

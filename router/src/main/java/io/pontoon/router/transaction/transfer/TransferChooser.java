@@ -50,10 +50,10 @@ public final class TransferChooser {
   }
 
   /**
-   * The transfer for a new attempt with these parts.
+   * Chooses the transfer for a new attempt with these parts.
    *
-   * @param transactionId gives the attempt's id once the groups hold the keys; null when they will
-   *     not hold them, which rules out staging
+   * @param transactionId supplies the attempt's ID once the groups have locked the keys. It is null
+   *     if the groups will not lock the keys, and values then cannot be staged
    */
   public Transfer choose(TransactionParts parts, @Nullable Supplier<byte[]> transactionId) {
     if (ElementPlan.takes(spec, command)) {

@@ -22,11 +22,12 @@ function commandCell(words) {
   return code(shown.map(quoted).join(" "), words.map(quoted).join(" "));
 }
 
-// A router that listens on all addresses announces no distinctive one, so its name is shown.
+// Returns a router's label, normally its address. A router that listens on all addresses announces
+// no distinctive address, so its name is shown instead.
 const label = ({ router, address }) => (router.startsWith("node") || /^(0\.0\.0\.0:|\[?::\]?:|$)/.test(address) ? router : address);
 
-// Draws one view. `describe` gives the table's headings and rows, a sentence about them, and an
-// optional hint, which this function returns.
+// Draws one view, and returns its hint, if any. `describe` supplies the table's headings and rows,
+// a summary sentence, and the optional hint.
 function drawView(id, view, describe) {
   const { unavailable, missing = [], answered = [] } = view;
   const routers = new Map(answered.map((each) => [each.router, label(each)]));
@@ -75,8 +76,9 @@ function summarizeExecutions(recent) {
   return `Of those listed from the last minute, ${name} took the most: ${duration(timeIn("execution", entries))} in ${entries.length} of ${recent.length} entries.`;
 }
 
-// Counts the entries in which each part was the largest, instead of adding up their times.
-// Otherwise one long script would outweigh all the commands that it has delayed.
+// Summarizes where slow replies spent their time. For each component of the time, it counts the
+// entries in which that component was the largest. Adding up the times instead would let one long
+// script outweigh all the commands that it has delayed.
 function summarizeReplies(recent) {
   const byPart = [...Map.groupBy(recent, (entry) => largestPart(entry) ?? "not measured")].toSorted(([, a], [, b]) => b.length - a.length);
   return `The largest part of those listed from the last minute: ${byPart.map(([part, all]) => `${part} in ${all.length}`).join(", ")}.`;

@@ -1,7 +1,5 @@
 package io.pontoon.ops.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.UserPath;
 import io.pontoon.common.env.Clock;
@@ -12,12 +10,9 @@ import io.pontoon.ops.shell.RestSession;
 import io.pontoon.ops.shell.Shell;
 import io.pontoon.ops.shell.ShellSession;
 import io.pontoon.ops.shell.TerminalShell;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,9 +208,7 @@ final class CliCommand implements Callable<Integer> {
         TerminalShell.run(shell, session, UserPath.home().resolve(".pontoon_history"), out);
         return 0;
       }
-      return shell.run(new BufferedReader(new InputStreamReader(System.in, UTF_8.newDecoder())));
-    } catch (CharacterCodingException e) {
-      throw new StartupException("the input is not UTF-8; write other bytes as \"\\xff\"", e);
+      return shell.run(System.in);
     } catch (IOException e) {
       throw new StartupException("cannot read the input: " + ErrorText.of(e), e);
     }

@@ -1,11 +1,17 @@
 package io.pontoon.ops.shell;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.ops.client.Reply;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -63,10 +69,15 @@ public final class Shell {
    * Executes a script. An error reply makes the exit code 1. A line that cannot be parsed or sent
    * ends the script, so that a transaction never commits with that line missing.
    */
-  public int run(BufferedReader script) throws IOException, StartupException {
+  public int run(InputStream input) throws IOException, StartupException {
     chooseStyle();
+    // Each line is decoded by itself. A decoder that reads ahead would fail before earlier lines
+    // had been executed, and their number would depend on its buffer.
+    BufferedReader script = new BufferedReader(new InputStreamReader(input, ISO_8859_1));
     int code = 0;
-    for (String line = next(script); line != null; line = next(script)) {
+    long number = 0;
+    for (String bytes = next(script); bytes != null; bytes = next(script)) {
+      String line = decode(bytes, ++number);
       Outcome outcome = execute(line.startsWith("\ufeff") ? line.substring(1) : line);
       if (outcome == Outcome.QUIT) {
         break;
@@ -78,6 +89,15 @@ public final class Shell {
       out.println(FAREWELL);
     }
     return code;
+  }
+
+  private static String decode(String bytes, long number) throws StartupException {
+    try {
+      return UTF_8.newDecoder().decode(ISO_8859_1.encode(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      throw new StartupException(
+          "the input is not UTF-8 at line " + number + "; write other bytes as \"\\xff\"", e);
+    }
   }
 
   private @Nullable String next(BufferedReader script) throws IOException {

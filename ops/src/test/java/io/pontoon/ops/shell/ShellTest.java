@@ -1,5 +1,6 @@
 package io.pontoon.ops.shell;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,10 +20,10 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.load.Benchmark;
 import io.pontoon.ops.load.Workload;
 import io.pontoon.router.Router;
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.StringReader;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,7 +90,7 @@ class ShellTest {
         SET never 1
         """;
     try (ShellSession session = session(false)) {
-      assertEquals(1, shell(session, false).run(new BufferedReader(new StringReader(script))));
+      assertEquals(1, shell(session, false).run(script(script)));
     }
     assertEquals(
         """
@@ -101,6 +102,19 @@ class ShellTest {
         ERROR: WRONGTYPE Operation against a key holding the wrong kind of value
         """,
         taken());
+  }
+
+  @Test
+  void aScriptIsExecutedUpToTheLineThatIsNotUtf8() throws Exception {
+    byte[] latin1 = "SET latin 1\r\n\r\nSET latin é\r\nSET latin 3".getBytes(ISO_8859_1);
+    try (ShellSession session = session(false)) {
+      Shell shell = shell(session, false);
+      StartupException error =
+          assertThrows(StartupException.class, () -> shell.run(new ByteArrayInputStream(latin1)));
+      assertTrue(error.getMessage().contains("not UTF-8 at line 3"), error.getMessage());
+    }
+    assertEquals("OK\n", taken());
+    assertEquals("1\n", verb(false, "get", "latin"));
   }
 
   @Test
@@ -209,8 +223,8 @@ class ShellTest {
     }
   }
 
-  private static BufferedReader script(String text) {
-    return new BufferedReader(new StringReader(text));
+  private static InputStream script(String text) {
+    return new ByteArrayInputStream(text.getBytes(UTF_8));
   }
 
   @Test

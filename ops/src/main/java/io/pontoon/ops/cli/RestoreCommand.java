@@ -216,8 +216,9 @@ final class RestoreCommand implements Callable<Integer> {
               + router.place()
               + " holds "
               + there
-              + " keys already; restore needs an empty cluster. If they are from an interrupted"
-              + " restore, "
+              + " keys already; restore needs an empty cluster. To keep them, add a dump with"
+              + " 'pontoon import --merge'; --out writes one from an archive. If they are from an"
+              + " interrupted restore, "
               + AGAIN);
     }
   }

@@ -94,7 +94,12 @@ final class ArchiveKillsTest {
         tools.run(
             0, "taken", "restore", tools.url, "--before-flush", id, ArchiveTools.server(other));
         assertPrefixes(client, beforeFlush);
-        tools.run(1, "needs an empty cluster", "restore", tools.url, ArchiveTools.server(other));
+        tools.run(
+            1,
+            "needs an empty cluster. To keep them",
+            "restore",
+            tools.url,
+            ArchiveTools.server(other));
         tools.run(10, "prod", "archive", "run", tools.url, ArchiveTools.server(other));
       }
     }

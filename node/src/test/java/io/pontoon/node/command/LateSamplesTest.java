@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * TS.MADD on a series with compaction rules has the same results as adding the samples one by one,
  * and its cost is linear in their number.
  */
+@Tag("integration")
 class LateSamplesTest {
   private final Random random = new Random(Long.getLong("test.seed", 1));
 

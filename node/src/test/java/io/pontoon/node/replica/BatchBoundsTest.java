@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.Collections.frequency;
 import static java.util.Collections.nCopies;
 import static java.util.stream.Collectors.joining;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * When a batch is slow or has large replies, the group postpones its commands or holds back its
  * replies, but no command fails.
  */
+@Tag("integration")
 final class BatchBoundsTest {
   private static final long MILLI = 1_000_000;
 

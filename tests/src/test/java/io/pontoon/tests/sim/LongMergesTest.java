@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A sketch merge that is split into slices has the same result as the same merge in a script, where
  * it is not split.
  */
+@Tag("integration")
 class LongMergesTest extends Scenario {
   private List<String> keys;
   private String sliced;

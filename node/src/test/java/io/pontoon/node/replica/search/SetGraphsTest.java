@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.search;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The search graph of a vector set is updated for every change of the stored value. */
+@Tag("integration")
 final class SetGraphsTest {
   private static final int SIZE = 1100;
 

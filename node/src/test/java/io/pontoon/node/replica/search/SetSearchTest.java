@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.search;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * results are compared with an uninterrupted TRUTH search, which uses neither the graph nor the
  * attribute columns.
  */
+@Tag("integration")
 final class SetSearchTest {
   private static final String QUERY = "VSIM k VALUES 4 3 -1 4 1 ";
   private static final List<String> SCALARS =

@@ -20,7 +20,7 @@ public final class ReplyScan {
   /** Whether the reply that begins at {@code at} is nil, in RESP2 or RESP3. */
   public static boolean isNil(byte[] from, int at) {
     byte type = from[at];
-    return type == '_' || (type == '*' || type == '$') && from[at + 1] == '-';
+    return type == '_' || ((type == '*' || type == '$') && from[at + 1] == '-');
   }
 
   /** Whether the reply that begins at {@code at} is a bulk string, or RESP2's nil for one. */
@@ -54,22 +54,20 @@ public final class ReplyScan {
   /** The offset after the reply, with all its elements, that begins at {@code at}. */
   public static int after(byte[] from, int at) {
     int next = afterLine(from, at);
-    switch (from[at]) {
+    return switch (from[at]) {
       case '$', '=', '!' -> {
         long length = number(from, at);
-        return length < 0 ? next : next + (int) length + 2;
+        yield length < 0 ? next : next + (int) length + 2;
       }
       case '*', '~', '>', '%' -> {
         long elements = number(from, at) * (from[at] == '%' ? 2 : 1);
         for (long i = 0; i < elements; i++) {
           next = after(from, next);
         }
-        return next;
+        yield next;
       }
-      default -> {
-        return next;
-      }
-    }
+      default -> next;
+    };
   }
 
   /** Copies the content of the string, number or error at {@code at}; empty for nil. */

@@ -142,8 +142,7 @@ final class DataGroupConverter implements GroupConverter {
             !Objects.equals(before, slots.table().incoming().get(piece.slot()))
                 || (!wasOwned && slots.table().since(piece.slot()) >= piece.move());
         if (isAccepted && piece.number() == 0) {
-          to.addClearSlot(
-              piece.slot()); // a migration's first piece needs an empty slot
+          to.addClearSlot(piece.slot()); // a migration's first piece needs an empty slot
         }
         to.add(withKeys(piece, LegacyKeys.slotKeys(piece.keys())));
       }

@@ -1,6 +1,5 @@
 package io.pontoon.node.replica;
 
-import org.junit.jupiter.api.Tag;
 import static java.util.Collections.frequency;
 import static java.util.Collections.nCopies;
 import static java.util.stream.Collectors.joining;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * magic (8), header length (2), format version (2), fields, CRC-32C of all that (4)
  * fields of version 1: content length (4), key fingerprint (8), name, key name, wrapped key
  * </pre>
+ *
  * The name, key name and wrapped key are each preceded by their length (2). The checksum
  * distinguishes damage from a wrong key or a newer version, so it must stay at the header's end in
  * every version.

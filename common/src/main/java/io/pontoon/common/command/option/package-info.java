@@ -1,6 +1,7 @@
 /**
- * The options of {@code CONFIG}, and their values in the cluster map. <h2>How an option takes
- * effect</h2>
+ * The options of {@code CONFIG}, and their values in the cluster map.
+ *
+ * <h2>How an option takes effect</h2>
  *
  * <p>{@code CONFIG SET} changes the map, and each leader copies the new options into its log.
  * Replicas that read the map directly would switch at different log positions and diverge.

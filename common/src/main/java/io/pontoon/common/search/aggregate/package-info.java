@@ -1,7 +1,8 @@
 /**
  * FT.AGGREGATE: its arguments, the steps that each group runs, and the steps and reply of the
- * router. Work is counted in units of about 10 ns, so callers can run it in slices. <h2>Where the
- * steps run</h2>
+ * router. Work is counted in units of about 10 ns, so callers can run it in slices.
+ *
+ * <h2>Where the steps run</h2>
  *
  * <p>Each lane runs the steps up to the first {@code SORTBY} or {@code GROUPBY}, and the router the
  * rest. With {@code KNN} the router first chooses the nearest of all groups. Every reducer's state

@@ -9,8 +9,8 @@ import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.SearchPatch;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Random;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ final class CatalogPatchTest {
     String name = "n" + random.nextInt(40);
     IndexEntry index = catalog.named("", name);
     WordList list = catalog.dictionary("", "d" + random.nextInt(3));
-    SortedSet<String> words = new TreeSet<>();
+    NavigableSet<String> words = new TreeSet<>();
     random.ints(4, 0, 500).forEach(n -> words.add(Integer.toString(n, 3).replace('2', 'é')));
     return switch (random.nextInt(8)) {
       case 0 ->
@@ -82,9 +82,9 @@ final class CatalogPatchTest {
   @Test
   void sortedWordsBehaveAsASetOverManyBlocks() {
     SortedWords words = SortedWords.EMPTY;
-    SortedSet<String> model = new TreeSet<>();
+    NavigableSet<String> model = new TreeSet<>();
     for (int i = 0; i < 300; i++) {
-      SortedSet<String> some = new TreeSet<>();
+      NavigableSet<String> some = new TreeSet<>();
       random.ints(random.nextInt(200), 0, 5000).forEach(n -> some.add(Integer.toString(n, 5)));
       boolean adds = i < 200 ? random.nextInt(4) > 0 : random.nextInt(10) == 0;
       assertEquals(

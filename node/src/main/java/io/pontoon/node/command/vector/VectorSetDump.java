@@ -139,8 +139,7 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     writeString(out, element.stored(), format.vectorBytes());
     out.writeUnsigned((long) NUMBERS + links.length);
     out.writeUnsigned(number + 1L);
-    out.writeUnsigned(
-        0); // level 0, first format: Redis computes the link distances itself
+    out.writeUnsigned(0); // level 0, first format: Redis computes the link distances itself
     out.writeUnsigned(links.length);
     out.writeUnsigned(Math.max(2L * format.m(), links.length));
     for (int link : links) {

@@ -147,6 +147,7 @@ final class CountMin {
     }
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer is a whole array of its own.
   private void addBlock(int first, long weight, ByteBuffer page, long[] sums, int at) {
     value.read(first * Integer.BYTES, page.array(), 0, page.capacity());
     for (int i = 0; i < Math.min(BLOCK, sums.length - at); i++) {

@@ -74,7 +74,7 @@ final class CountMinMerger implements Merger {
   public void add(ByteBuffer state) {
     long itsWidth = state.getLong();
     long itsDepth = state.getLong();
-    long counters = state.remaining() / Long.BYTES - 1;
+    int counters = state.remaining() / Long.BYTES - 1;
     Checks.intact(itsWidth > 0 && itsWidth <= counters && itsDepth == counters / itsWidth);
     fit(itsWidth, itsDepth);
     total = Math.addExact(total, state.getLong());
@@ -90,6 +90,7 @@ final class CountMinMerger implements Merger {
   }
 
   @Override
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer is a whole array of its own.
   public byte[] state() {
     ByteBuffer out = Merger.allocate(FIELDS + sums.length);
     out.putLong(width).putLong(depth).putLong(total).asLongBuffer().put(sums);

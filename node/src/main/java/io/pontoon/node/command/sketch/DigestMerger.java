@@ -99,6 +99,7 @@ final class DigestMerger implements Merger {
     StoredDigest.create(x, result);
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer is a whole array of its own.
   private static byte[] encode(TDigest digest) {
     Centroids centroids = digest.centroids;
     ByteBuffer out = Merger.allocate(FIELDS + 2 * centroids.size);

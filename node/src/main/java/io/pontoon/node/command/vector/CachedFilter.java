@@ -23,6 +23,7 @@ final class CachedFilter {
    * One step of the postfix filter. It applies {@code operator} if that is not null. Otherwise it
    * pushes a value from {@code column}, or {@code constant} if there is no column.
    */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Instruction(
       @Nullable FilterOperator operator,
       @Nullable Column column,

@@ -16,11 +16,12 @@ public final class Everyday {
   public static final Workload WORKLOAD =
       new Workload(
           "everyday",
-          "rows= groups=1,6 scale=1 rounds=5 seconds=0.1 warm-up=0.8 limit=5",
+          "rows= groups=1,6 scale=1 rounds=5 seconds=0.1 jit=90 warm-up=0.8 limit=5",
           """
-          common uses of the newer types and of search beside their plain forms, in about four minutes
+          common uses of the newer types and of search beside their plain forms, in about 12 minutes
           Three nodes and a router serve Jedis on one connection, once for each number of --groups.
           --rows is a regular expression that selects rows by name; one that matches none lists them.
+          The first rows run for --jit seconds beforehand, so that the servers' code is compiled.
           --scale 10 is ten times the usual size. A use and its plain form take turns, first for
           --warm-up seconds, then for --rounds, or for fewer if these take --limit seconds. In a turn
           each is repeated for at least --seconds. Times are medians; the ratio has its range. Another
@@ -51,6 +52,7 @@ public final class Everyday {
     for (int groups : run.numbers("groups")) {
       try (Cluster cluster = new Cluster(run, "", "--nodes", "3", "--shards", "" + groups);
           Meter meter = new Meter(cluster, groups)) {
+        meter.warmUp(chosen.getFirst());
         for (Scene scene : chosen) {
           meter.measure(scene);
         }

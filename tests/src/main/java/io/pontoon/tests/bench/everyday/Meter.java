@@ -67,6 +67,19 @@ final class Meter implements AutoCloseable {
             .start(request -> keys.values().forEach(key -> request.add("GET", key)));
   }
 
+  /** Runs a scene's rows in turn, because a cold server takes ten times as long as a warm one. */
+  void warmUp(Scene scene) throws IOException {
+    double end = Run.seconds() + run.decimal("jit");
+    try (Client client = new Client(port)) {
+      scene.setup().accept(client);
+      for (int i = 0; Run.seconds() < end; i++) {
+        turn(scene.rows().get(i % scene.rows().size()), client);
+      }
+    } catch (RuntimeException error) {
+      run.print("The warm-up has ended early: " + error.getMessage());
+    }
+  }
+
   void measure(Scene scene) throws IOException {
     try (Client client = new Client(port)) {
       client.flush();

@@ -130,7 +130,7 @@ final class LinkedPipelinesTest extends Scenario {
     for (Supplier<String> each : reads) {
       await("a read", () -> each.get() != null);
       String[] numbers = each.get().split("\\D+", -1);
-      boolean sawCounter = each.get().startsWith("[$");
+      boolean sawCounter = !each.get().startsWith("[$null,");
       assertTrue(
           !sawCounter || Long.parseLong(numbers[1]) <= Long.parseLong(numbers[3]), each.get());
     }

@@ -48,7 +48,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:a final comparison found all of the source's data in Pontoon",
+      "0:a final comparison found all of the source's data in Pontoon, or with --skip-compare no"
+          + " error occurred",
       "1:something is missing, differs or was refused; the last lines say what",
       "2:invalid arguments"
     })
@@ -67,7 +68,8 @@ final class ImportCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "SERVER",
       description =
-          "A master, a replica, or any node of a Redis Cluster, in the same forms as --server.")
+          "A master, a replica, a mirror, or any node of a Redis Cluster, in the same forms as"
+              + " --server.")
   private String from;
 
   @Option(

@@ -9,6 +9,16 @@ import org.jspecify.annotations.NullMarked;
 /** Reads the commands of a replication stream or an AOF. */
 @NullMarked
 public final class CommandReader {
+  /** Reads one word of a command. */
+  @FunctionalInterface
+  public interface WordReader {
+    /** Must consume {@code length} bytes. {@code earlier} has the command's words so far. */
+    byte[] read(RdbInput in, int length, List<byte[]> earlier);
+  }
+
+  /** Keeps every word in memory. */
+  public static final WordReader WHOLE = (in, length, _) -> in.readBytes(length);
+
   private CommandReader() {}
 
   /**
@@ -17,6 +27,10 @@ public final class CommandReader {
    * @throws RdbException if the bytes are not a command, or end inside one
    */
   public static List<byte[]> next(RdbInput in) {
+    return next(in, WHOLE);
+  }
+
+  public static List<byte[]> next(RdbInput in, WordReader reader) {
     int first = in.readByte();
     if (first == '#' || first == '\r' || first == '\n') {
       while (first != '\n') {
@@ -27,7 +41,7 @@ public final class CommandReader {
     int count = number(first, '*', in);
     List<byte[]> words = new ArrayList<>(Math.min(count, 1 << 10));
     for (int i = 0; i < count; i++) {
-      words.add(in.readBytes(number(in.readByte(), '$', in)));
+      words.add(reader.read(in, number(in.readByte(), '$', in), words));
       check(in.readByte() == '\r' && in.readByte() == '\n');
     }
     return words;

@@ -30,6 +30,7 @@ public final class ReplicaFeed implements AutoCloseable {
 
   private final Path directory;
   private final long patienceMillis;
+  private final boolean isMirror;
   private final LongSupplier applied;
   private final AtomicReference<@Nullable Sync> untaken = new AtomicReference<>();
 
@@ -48,12 +49,16 @@ public final class ReplicaFeed implements AutoCloseable {
 
   /**
    * @param patienceMillis how long the source may stay unreachable
+   * @param isMirror whether the source is {@code pontoon mirror}, which may be absent or loading
+   *     for any time, and whose batches are passed on only when they are whole
    * @param applied the offset that is acknowledged to the source
    */
-  public ReplicaFeed(Endpoint from, Path directory, long patienceMillis, LongSupplier applied) {
+  public ReplicaFeed(
+      Endpoint from, Path directory, long patienceMillis, boolean isMirror, LongSupplier applied) {
     this.from = from;
     this.directory = directory;
     this.patienceMillis = patienceMillis;
+    this.isMirror = isMirror;
     this.applied = applied;
   }
 
@@ -78,7 +83,7 @@ public final class ReplicaFeed implements AutoCloseable {
           refusal = e.getMessage();
           return;
         }
-        if (trouble == null) {
+        if (trouble == null || (isMirror && !isRefusal(e))) {
           down.reset();
         }
         trouble = ErrorText.of(e);
@@ -89,7 +94,7 @@ public final class ReplicaFeed implements AutoCloseable {
                       from.place(),
                       patienceMillis / 1000,
                       trouble,
-                      wasAccepted ? ", or raise --retry-seconds" : ", or use --scan"),
+                      wasAccepted || isMirror ? ", or raise --retry-seconds" : ", or use --scan"),
               e);
         }
       } finally {
@@ -97,6 +102,11 @@ public final class ReplicaFeed implements AutoCloseable {
       }
       Timer.pause(RETRY_MILLIS);
     }
+  }
+
+  private static boolean isRefusal(Exception e) {
+    return e instanceof ReplicaLink.RefusedException
+        || (e instanceof ServerException failed && !failed.error().isEmpty());
   }
 
   private void receive(ReplicaLink source) throws IOException {
@@ -125,11 +135,14 @@ public final class ReplicaFeed implements AutoCloseable {
   /**
    * Fails if the source has a new replication history, as after a restart. The import would
    * otherwise replace Pontoon's keys with a new snapshot, although Pontoon may have the only
-   * remaining copy of the old data.
+   * remaining copy of the old data. A mirror is exempt: it gets its data from an archive, and its
+   * new history continues the old one.
    */
   private void requireSameHistory(String newId) {
     try (SourceServer server = new SourceServer(from)) {
-      if (!newId.equals(id) && !id.equals(server.info("replication").get("master_replid2"))) {
+      if (!newId.equals(id)
+          && !(isMirror && server.isMirror())
+          && !id.equals(server.info("replication").get("master_replid2"))) {
         throw new SourceException(
             from.place()
                 + " has come back empty or with other data, as after a restart. Pontoon keeps its"
@@ -150,7 +163,7 @@ public final class ReplicaFeed implements AutoCloseable {
     } finally {
       download = null;
     }
-    Sync next = new Sync(directory, snapshot, offset);
+    Sync next = new Sync(directory, snapshot, offset, isMirror);
     sync = next;
     untaken.set(next);
     if (isClosed) {

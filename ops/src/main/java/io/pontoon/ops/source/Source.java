@@ -21,6 +21,7 @@ public final class Source implements AutoCloseable {
   private final SentinelLookup lookup;
   private final Endpoint seed;
   private final boolean isCluster;
+  private final boolean isMirror;
   private SourceServer asked;
   private volatile ClusterNodes nodes;
 
@@ -30,11 +31,12 @@ public final class Source implements AutoCloseable {
    */
   private volatile String seedId = "";
 
-  private Source(SentinelLookup lookup, SourceServer asked, boolean isCluster) {
+  private Source(SentinelLookup lookup, SourceServer asked, boolean isCluster, boolean isMirror) {
     this.lookup = lookup;
     this.seed = lookup.firstMaster();
     this.asked = asked;
     this.isCluster = isCluster;
+    this.isMirror = isMirror;
     this.nodes = alone(seed.place());
   }
 
@@ -46,14 +48,14 @@ public final class Source implements AutoCloseable {
 
   /** A source that is a single server, which is known to serve all slots. */
   public static Source single(Endpoint server) {
-    return new Source(SentinelLookup.none(server), new SourceServer(server), false);
+    return new Source(SentinelLookup.none(server), new SourceServer(server), false, false);
   }
 
   /** Connects to the source, and finds out whether it is a single server or a Redis Cluster. */
   public static Source discover(SentinelLookup lookup) {
     SourceServer server = new SourceServer(lookup.firstMaster());
     try {
-      Source source = new Source(lookup, server, server.isCluster());
+      Source source = new Source(lookup, server, server.isCluster(), server.isMirror());
       if (source.isCluster) {
         source.refresh();
       }
@@ -66,7 +68,7 @@ public final class Source implements AutoCloseable {
 
   /** The same source with a connection of its own, for another thread. */
   Source copy() {
-    Source copy = new Source(lookup, new SourceServer(seed), isCluster);
+    Source copy = new Source(lookup, new SourceServer(seed), isCluster, isMirror);
     copy.nodes = nodes;
     copy.seedId = seedId;
     return copy;
@@ -74,6 +76,11 @@ public final class Source implements AutoCloseable {
 
   public boolean isCluster() {
     return isCluster;
+  }
+
+  /** Whether the source is {@code pontoon mirror}, which can be replicated but not read. */
+  public boolean isMirror() {
+    return isMirror;
   }
 
   /**

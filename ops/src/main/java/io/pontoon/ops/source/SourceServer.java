@@ -70,6 +70,20 @@ public final class SourceServer implements AutoCloseable {
     return mode().equals("cluster");
   }
 
+  /** Whether it is {@code pontoon mirror}, which answers INFO even while it loads. */
+  boolean isMirror() {
+    return info("mirror").containsKey("mirror_ready");
+  }
+
+  /** The error of a mirror that is still loading; null for a ready one, and for other servers. */
+  @Nullable String loading() {
+    if (!isMirror()) {
+      return null;
+    }
+    Reply reply = call("PING");
+    return reply.isError() && reply.utf8().startsWith("LOADING") ? reply.utf8() : null;
+  }
+
   boolean isSentinel() {
     return mode().equals("sentinel");
   }

@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One full synchronization: a snapshot and the writes after it, buffered on disk so that a slow
@@ -35,7 +36,17 @@ public final class Sync implements AutoCloseable {
   private final AtomicLong received;
   private volatile boolean isSuperseded;
 
-  Sync(Path directory, SpoolFile snapshot, long start) {
+  /** Null if bytes may be read as soon as they arrive. */
+  private final @Nullable BatchEnds batches;
+
+  private volatile long readable;
+  private volatile long readTo;
+
+  /** With {@code isBatched}, no part of a MULTI block can be read before its EXEC has arrived. */
+  Sync(Path directory, SpoolFile snapshot, long start, boolean isBatched) {
+    this.batches = isBatched ? new BatchEnds() : null;
+    this.readable = start;
+    this.readTo = start;
     this.directory = directory;
     this.snapshot = snapshot;
     this.start = start;
@@ -57,6 +68,11 @@ public final class Sync implements AutoCloseable {
     return received.get();
   }
 
+  /** The replication offset up to which {@link #read} returns bytes. */
+  public long readable() {
+    return readable;
+  }
+
   /** Whether the source can no longer continue this sync. */
   public boolean isSuperseded() {
     return isSuperseded;
@@ -68,7 +84,8 @@ public final class Sync implements AutoCloseable {
   }
 
   void append(byte[] bytes, int count) {
-    while (segments.size() > SEGMENTS_MAX && !isSuperseded) {
+    // A single batch may exceed the limit, because the reader waits for its end.
+    while (segments.size() > SEGMENTS_MAX && readTo < readable && !isSuperseded) {
       Timer.pause(100);
     }
     try {
@@ -83,7 +100,11 @@ public final class Sync implements AutoCloseable {
         throw e;
       }
     }
-    received.addAndGet(count);
+    long before = received.getAndAdd(count);
+    int end = batches == null ? count : batches.scan(bytes, count);
+    if (end >= 0) {
+      readable = before + end;
+    }
     if (isClosed) {
       close();
     } else if (arrived.availablePermits() == 0) {
@@ -109,14 +130,17 @@ public final class Sync implements AutoCloseable {
   }
 
   private int readBuffered(byte[] to, int at, int most) {
+    long position = readTo;
     // A segment that has a successor no longer grows.
     if (segments.size() > 1 && readInSegment == segments.getFirst().length()) {
       segments.removeFirst().close();
       readInSegment = 0;
     }
     SpoolFile first = segments.peekFirst();
-    int count = first == null ? 0 : Math.max(0, first.read(readInSegment, to, at, most));
+    int wanted = (int) Math.min(most, readable - position);
+    int count = first == null ? 0 : Math.max(0, first.read(readInSegment, to, at, wanted));
     readInSegment += count;
+    readTo = position + count;
     return count;
   }
 

@@ -23,6 +23,7 @@ final class Admission {
   private final Map<Integer, KeySet> existingByShard = new ConcurrentHashMap<>();
 
   private volatile String example = "";
+  private volatile boolean hasBegun;
   private volatile boolean isOpen;
   private volatile boolean isExclusive;
 
@@ -61,6 +62,7 @@ final class Admission {
           .incomplete(ImportRun.EXISTING.formatted(TransferReport.shown(existing.size()), example));
       return false;
     }
+    hasBegun = true;
     if (run.has(ImportOptions.Flag.FLUSH)) {
       run.state().flush();
     }
@@ -68,6 +70,11 @@ final class Admission {
     isExclusive = keysBefore <= existing.size() && !run.has(ImportOptions.Flag.MERGE);
     isOpen = true;
     return true;
+  }
+
+  /** Whether Pontoon may have been changed, if only by a flush whose outcome is unknown. */
+  boolean hasBegun() {
+    return hasBegun;
   }
 
   boolean isOpen() {

@@ -133,6 +133,11 @@ public final class Comparison {
     try (Source from = Source.discover(server);
         KeyReader source = new KeyReader(from, options.retryMillis());
         KeyReader ours = new KeyReader(Source.single(target.place()), options.retryMillis())) {
+      if (from.isMirror()) {
+        throw new TransferException(
+            "a mirror cannot be read key by key; save its dump with redis-cli --rdb, and compare"
+                + " that file");
+      }
       SourceLayout before = SourceLayout.of(from);
       compare(source, ours);
       if (!finish(source, ours)) {

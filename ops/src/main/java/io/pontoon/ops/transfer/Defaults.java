@@ -31,6 +31,9 @@ record Defaults(List<Values> atSource, Values inPontoon) {
   private static final List<String> PATTERNS =
       NAMES.stream().map(name -> name.replaceFirst("-.*", "-*")).distinct().toList();
 
+  /** The defaults for a mirror, whose commands depend on no option. */
+  static final Defaults NONE = new Defaults(List.of(), new Values(Map.of(), false));
+
   /**
    * The options of one server.
    *

@@ -52,6 +52,7 @@ final class ExpiryLease implements AutoCloseable {
    */
   private long earlier;
 
+  private volatile boolean mayOutlast;
   private volatile boolean isClosed;
   private final CountDownLatch released = new CountDownLatch(1);
 
@@ -74,6 +75,7 @@ final class ExpiryLease implements AutoCloseable {
       return "Pontoon cannot pause its expiry (CONFIG SET " + OPTION + ": " + refusal + ")";
     }
     isHeld = true;
+    mayOutlast = true;
     Thread.ofPlatform().name("expiry lease").daemon().start(this::keep);
     return null;
   }
@@ -83,8 +85,13 @@ final class ExpiryLease implements AutoCloseable {
   }
 
   /** Whether keys may have expired in Pontoon since {@link #acquire}. */
-  private boolean hasLapsed() {
+  boolean hasLapsed() {
     return isHeld && (lapses.get() > 0 || sinceRenewal.millis() >= LEASE_MILLIS);
+  }
+
+  /** Whether the pause has begun, and {@link #close} is not known to have ended it. */
+  boolean mayOutlast() {
+    return mayOutlast;
   }
 
   void requireUnbroken() {
@@ -115,7 +122,8 @@ final class ExpiryLease implements AutoCloseable {
     String current = isShared ? "0" : current();
     if (current.isEmpty() || written.contains(current)) {
       boolean mayBeInUse = earlier > Clock.system().wallMillis() + LEASE_MILLIS - 2 * RENEW_MILLIS;
-      target.call("CONFIG", "SET", OPTION, mayBeInUse ? Long.toString(earlier) : "0");
+      Reply reply = target.call("CONFIG", "SET", OPTION, mayBeInUse ? Long.toString(earlier) : "0");
+      mayOutlast = mayBeInUse || reply.isError();
     }
   }
 

@@ -48,6 +48,14 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
     return flags.contains(flag);
   }
 
+  /**
+   * Whether these are the flags that feed a standby. Only such an import waits for a source that is
+   * absent at its start; for the others, that is more likely a mistyped address.
+   */
+  boolean mayFeedStandby() {
+    return has(Flag.FLUSH) && !has(Flag.VERIFY) && !has(Flag.UNTIL_CAUGHT_UP);
+  }
+
   /** Whether keys and function libraries that Pontoon has may be overwritten. */
   boolean overwrites() {
     return has(Flag.REPLACE) || has(Flag.FLUSH);

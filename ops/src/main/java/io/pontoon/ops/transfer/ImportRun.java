@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
@@ -101,6 +102,12 @@ record ImportRun(
         to.insist(Words.of("DBSIZE"), true);
         return;
       } catch (TargetFailure e) {
+        if (source.isMirror()
+            && e.getCause() instanceof ServerException login
+            && login.error().startsWith("WRONGPASS")) {
+          throw new TransferException(
+              e.getMessage() + " If the standby has been promoted, leave the import stopped", e);
+        }
         failure.addSuppressed(e);
       }
     }

@@ -41,7 +41,15 @@ final class KeyWriter implements AutoCloseable {
   private boolean replacesFunctions;
 
   KeyWriter(Destination target, boolean replaces, Path tempDirectory, TransferReport report) {
-    this.pipelines = target.open();
+    this(target.open(), replaces, tempDirectory, report);
+  }
+
+  KeyWriter(
+      Destination.Pipelines pipelines,
+      boolean replaces,
+      Path tempDirectory,
+      TransferReport report) {
+    this.pipelines = pipelines;
     this.replaces = replaces;
     this.replacesFunctions = replaces;
     this.tempDirectory = tempDirectory;

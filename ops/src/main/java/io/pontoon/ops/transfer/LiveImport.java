@@ -6,6 +6,7 @@ import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SourceServer;
+import io.pontoon.ops.source.SourceWait;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Imports a running Redis, Valkey or Redis Cluster. One thread runs it; any may stop it. */
+/** Imports a running server, Redis Cluster or mirror. One thread runs it; any may stop it. */
 @NullMarked
 public final class LiveImport {
   private final SentinelLookup lookup;
@@ -38,15 +39,23 @@ public final class LiveImport {
    * @throws IllegalStateException or {@link ServerException}, saying why it cannot go on
    */
   public void run(Destination target) {
+    long absentMillis = options.mayFeedStandby() ? options.retryMillis() : 0;
+    if (!SourceWait.untilReady(from, absentMillis, () -> isStopped, messages::say)) {
+      report.incomplete(StandbyImport.UNCHANGED);
+      return;
+    }
     try (Source source = Source.discover(lookup)) {
       describe(source);
       TargetState state = new TargetState(target.place());
       state.requireOtherThan(from);
-      Defaults defaults = Defaults.read(source, target.place());
+      Defaults defaults = source.isMirror() ? Defaults.NONE : Defaults.read(source, target.place());
       defaults.describe(messages::say);
       StaleKeys stale = new StaleKeys(defaults, messages);
       ImportRun run = new ImportRun(source, target, state, options, report, messages, stale);
-      if (!options.has(ImportOptions.Flag.SCAN)) {
+      if (source.isMirror()) {
+        new StandbyImport(run, () -> isStopped).run();
+        return;
+      } else if (!options.has(ImportOptions.Flag.SCAN)) {
         state.requireRedisSemantics();
         if (!source.isCluster()) {
           try (SourceServer server = new SourceServer(from)) {

@@ -246,7 +246,7 @@ final class ReplicaImport {
   private void reportMissingWrites() {
     report.incomplete(
         "stopped without the source's last writes (%s); import again with --flush"
-            .formatted(lagText()));
+            .formatted(lag));
   }
 
   /** Waits while the replication lag keeps decreasing; returns whether it has reached zero. */
@@ -275,17 +275,6 @@ final class ReplicaImport {
   }
 
   private String progress(Shards shards) {
-    String lagText = lagText();
-    return TransferReport.shown(report.keys())
-        + " keys"
-        + (shards.areReplaying()
-            ? ", then " + TransferReport.shown(report.commands()) + " commands"
-            : "")
-        + (lagText.isEmpty() ? "" : "; " + lagText);
-  }
-
-  private String lagText() {
-    String unknown = lag.unknown();
-    return unknown == null ? lag.bytes() + " bytes behind" : unknown;
+    return shards.progress(lag.toString());
   }
 }

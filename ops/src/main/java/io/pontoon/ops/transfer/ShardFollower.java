@@ -42,6 +42,10 @@ final class ShardFollower {
   private volatile boolean isSurveyed;
   private volatile boolean hasDeadlines;
   private volatile boolean isEnding;
+
+  /** Whether the last replay has ended between transactions, and nothing was written since. */
+  private volatile boolean hasEndedAtCut;
+
   private volatile @Nullable StreamReplay replay;
 
   /** Ends the reading of a snapshot that is no longer wanted. */
@@ -57,7 +61,11 @@ final class ShardFollower {
     this.report = run.report().part();
     this.feed =
         new ReplicaFeed(
-            from, run.options().tempDirectory(), run.options().retryMillis(), this::applied);
+            from,
+            run.options().tempDirectory(),
+            run.options().retryMillis(),
+            run.source().isMirror(),
+            this::applied);
   }
 
   /** Replicates until {@link #end} is called. */
@@ -79,25 +87,36 @@ final class ShardFollower {
     try (sync) {
       long keys = survey(sync);
       long database = load(sync, keys);
-      try (StreamReplay next = new StreamReplay(run, shard, moved, sync, report)) {
-        replay = next;
-        if (!isEnding) {
-          next.run(database);
-        }
-        hasDeadlines |= next.hasDeadlines();
-      }
+      hasEndedAtCut = true;
+      replay(sync, database);
       restart("the source cannot resume its stream where the link broke");
     } catch (Abandoned e) {
       restart("the source cannot resume its stream where the link broke");
     } catch (TargetFailure e) {
       replay = null;
       restart(String.valueOf(e.getMessage()));
-      run.awaitTarget(e);
+      if (!isEnding) {
+        run.awaitTarget(e);
+      }
       feed.reconnect();
     } catch (RdbException e) {
       throw new TransferException("the data of " + place() + ": " + e.getMessage(), e);
     } finally {
       replay = null;
+    }
+  }
+
+  private void replay(Sync sync, long database) {
+    try (StreamReplay next = new StreamReplay(run, shard, moved, sync, report)) {
+      replay = next;
+      try {
+        if (!isEnding) {
+          next.run(database);
+        }
+      } finally {
+        hasEndedAtCut = next.isAtCut();
+      }
+      hasDeadlines |= next.hasDeadlines();
     }
   }
 
@@ -125,7 +144,9 @@ final class ShardFollower {
       read(sync, survey);
       survey.finish();
       hasDeadlines |= survey.hasDeadlines();
-      survey.moduleTypes().forEach(run.stale()::loaded);
+      if (!run.source().isMirror()) {
+        survey.moduleTypes().forEach(run.stale()::loaded);
+      }
       keys = survey.keys();
     }
     isSurveyed = true;
@@ -146,8 +167,9 @@ final class ShardFollower {
     Snapshots.read(new RdbInput(whileWanted, DumpInput.STRING_MAX), true, to);
   }
 
+  /** A mirror's dump is loaded even if it is superseded, because the next may never arrive. */
   private void requireWanted(Sync sync) {
-    if (isEnding || sync.isSuperseded()) {
+    if (isEnding || (sync.isSuperseded() && !run.source().isMirror())) {
       throw new Abandoned();
     }
   }
@@ -158,6 +180,7 @@ final class ShardFollower {
    */
   private long load(Sync sync, long keys) {
     boolean isAgain = hasWritten;
+    requireWanted(sync);
     if (isAgain) {
       removeEarlierKeys(keys);
     }
@@ -202,12 +225,13 @@ final class ShardFollower {
     } else if (run.source().isCluster()) {
       ShardFlush.run(run, moved, shard, database -> true);
       return;
-    } else if (newKeys == 0 && run.state().keys() > 0) {
+    } else if (newKeys == 0 && !run.source().isMirror() && run.state().keys() > 0) {
       throw new TransferException(
           place()
               + " has come back empty, as after a restart without persistence. Pontoon keeps its"
               + " keys; to delete them, import again with --flush");
     }
+    hasEndedAtCut = false;
     run.state().flushImported();
   }
 
@@ -220,6 +244,16 @@ final class ShardFollower {
   @Nullable StreamReplay replay() {
     StreamReplay current = replay;
     return current == null || current.sync().isSuperseded() ? null : current;
+  }
+
+  /** While the replay runs, this also requires that no whole transaction is waiting. */
+  boolean holdsCut() {
+    StreamReplay current = replay;
+    return current == null ? hasEndedAtCut : current.applied() >= current.sync().readable();
+  }
+
+  boolean isReplayingMirror() {
+    return replay != null && run.source().isMirror();
   }
 
   ReplicaFeed feed() {

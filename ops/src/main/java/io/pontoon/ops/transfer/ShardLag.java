@@ -119,6 +119,12 @@ final class ShardLag implements AutoCloseable {
     return marked.hasLateTtls() ? 1 : 0;
   }
 
+  /** The bytes up to the last {@link #mark} that the replay of that time has not applied. */
+  long unapplied() {
+    StreamReplay marked = replay;
+    return marked == null ? mark : Math.max(0, mark - marked.applied());
+  }
+
   /**
    * Reconnects if the source does not report its replication offset. Without the offset, an idle
    * source looks like a stalled connection, and only a new connection tells the two apart.

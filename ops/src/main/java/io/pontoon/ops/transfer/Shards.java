@@ -5,6 +5,7 @@ import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.MovedSlots;
+import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,11 @@ final class Shards implements AutoCloseable {
   record Lag(long bytes, @Nullable String unknown) {
     boolean isZero() {
       return unknown == null && bytes == 0;
+    }
+
+    @Override
+    public String toString() {
+      return unknown == null ? bytes + " bytes behind" : unknown;
     }
   }
 
@@ -117,6 +123,20 @@ final class Shards implements AutoCloseable {
     return shards.stream().allMatch(shard -> shard.follower.replay() != null);
   }
 
+  /** Whether Pontoon has a whole snapshot and whole transactions after it, and no other writes. */
+  boolean holdCut() {
+    return shards.stream().allMatch(shard -> shard.follower.holdsCut());
+  }
+
+  /** The progress line, which ends with {@code state} unless that is empty. */
+  String progress(String state) {
+    TransferReport report = run.report();
+    return TransferReport.shown(report.keys())
+        + " keys"
+        + (areReplaying() ? ", then " + TransferReport.shown(report.commands()) + " commands" : "")
+        + (state.isEmpty() ? "" : "; " + state);
+  }
+
   boolean hasDeadlines() {
     return hadDeadlines || shards.stream().anyMatch(shard -> shard.follower.hasDeadlines());
   }
@@ -160,6 +180,12 @@ final class Shards implements AutoCloseable {
     }
     check();
     return new Lag(bytes, null);
+  }
+
+  /** Updates the last {@link #measure} after {@link #close}, which may have finished a batch. */
+  Lag remaining(Lag last) {
+    long bytes = shards.stream().mapToLong(shard -> shard.lag.unapplied()).sum();
+    return last.unknown() == null ? new Lag(bytes, null) : last;
   }
 
   private long behind() {
@@ -237,7 +263,7 @@ final class Shards implements AutoCloseable {
     retired.add(shard);
   }
 
-  /** Waits a little until the writes in flight are answered. */
+  /** Waits a little until the writes in flight are answered, and for all of a mirror's batch. */
   @Override
   public void close() {
     if (isClosed) {
@@ -250,7 +276,9 @@ final class Shards implements AutoCloseable {
       threads.add(refresher);
     }
     Timer timer = new Timer();
-    while (threads.stream().anyMatch(Thread::isAlive) && timer.millis() < END_MILLIS) {
+    while (threads.stream().anyMatch(Thread::isAlive)
+        && (timer.millis() < END_MILLIS
+            || shards.stream().anyMatch(shard -> shard.follower.isReplayingMirror()))) {
       Timer.pause(POLL_MILLIS);
     }
     for (Shard shard : shards) {

@@ -32,6 +32,8 @@ final class StreamReplay implements AutoCloseable {
   private final Sync sync;
   private final WriteStream writes;
   private final LateTtls lateTtls;
+  private final LargeRestore large;
+  private final boolean isMirror;
   private final AtomicLong dataWrites = new AtomicLong();
 
   /** The time since the replay was last known to have caught up with the source. */
@@ -53,8 +55,13 @@ final class StreamReplay implements AutoCloseable {
     this.shard = shard;
     this.moved = moved;
     this.sync = sync;
+    this.isMirror = run.source().isMirror();
     this.writes =
         new WriteStream(run.target().place(), run.state(), run.options(), report, run.stale());
+    if (isMirror) {
+      writes.expectMirror();
+    }
+    this.large = new LargeRestore(writes.pipeline(), run.options().tempDirectory(), report);
     this.lateTtls = new LateTtls(run);
     sentTo = sync.start();
     answeredTo = sync.start();
@@ -67,7 +74,7 @@ final class StreamReplay implements AutoCloseable {
     RdbInput in = new RdbInput(this::receive, 0);
     try {
       while (!isOver() && !in.isAtEnd()) {
-        List<byte[]> words = CommandReader.next(in);
+        List<byte[]> words = CommandReader.next(in, isMirror ? large : CommandReader.WHOLE);
         long end = sync.start() + in.position();
         if (!words.isEmpty()) {
           replay(new SourceCommand(words), end);
@@ -84,7 +91,13 @@ final class StreamReplay implements AutoCloseable {
   }
 
   private boolean isOver() {
-    return sync.isSuperseded() || (isEnding && !isInTransaction);
+    // A mirror's transaction is read only when it is whole, so it can always be finished.
+    return isInTransaction ? sync.isSuperseded() && !isMirror : sync.isSuperseded() || isEnding;
+  }
+
+  /** Whether {@link #run} has ended outside a transaction, with all its writes answered. */
+  boolean isAtCut() {
+    return !isInTransaction && writes.pipeline().isIdle();
   }
 
   private int receive(byte[] to, int at, int most) {
@@ -114,7 +127,10 @@ final class StreamReplay implements AutoCloseable {
     if (command.name().equals("MULTI") || command.name().equals("EXEC")) {
       isInTransaction = command.name().equals("MULTI");
     }
-    if (writes.consumes(command)) {
+    if (large.write(command, writes.database()) || writes.consumes(command)) {
+      return;
+    } else if (isMirror) {
+      writes.execute(command, () -> true, () -> answeredTo = end);
       return;
     }
     dataWrites.addAndGet(command.isOfExpiry() ? 0 : 1);
@@ -211,6 +227,7 @@ final class StreamReplay implements AutoCloseable {
   @Override
   public void close() {
     writes.close();
+    large.close();
     lateTtls.close();
   }
 }

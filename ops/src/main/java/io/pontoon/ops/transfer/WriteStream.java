@@ -35,6 +35,7 @@ final class WriteStream implements AutoCloseable {
   private final @Nullable StaleKeys stale;
 
   private long database;
+  private boolean isOfMirror;
 
   WriteStream(
       Endpoint target,
@@ -49,6 +50,15 @@ final class WriteStream implements AutoCloseable {
     this.mayFlush = !options.has(ImportOptions.Flag.MERGE);
     this.spread = state.acceptsAnyKeys() ? null : new SpreadCommand(to);
     to.keepOrderAcrossKeys(true);
+  }
+
+  /**
+   * Prepares for a mirror's commands. Each names one key, so only the order within a group matters.
+   * No key can be copied again, so every error counts.
+   */
+  void expectMirror() {
+    isOfMirror = true;
+    to.keepOrderAcrossKeys(false);
   }
 
   Pipeline pipeline() {
@@ -145,7 +155,7 @@ final class WriteStream implements AutoCloseable {
             && (reply.utf8().equals(NO_LIBRARY)
                 || (name.startsWith("FT.") && IndexWriter.isAlreadyDone(reply)));
     String error = counts.getAsBoolean() && !isRepeated ? error(replay, reply) : null;
-    if (error == null || (stale != null && stale.refused(name, replay, error))) {
+    if (error == null || (stale != null && !isOfMirror && stale.refused(name, replay, error))) {
       report.executed();
     } else {
       report.notTaken(

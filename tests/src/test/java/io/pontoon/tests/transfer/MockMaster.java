@@ -102,7 +102,7 @@ final class MockMaster implements AutoCloseable {
     }
   }
 
-  private static int read(InputStream from, byte[] to, int at, int most) {
+  static int read(InputStream from, byte[] to, int at, int most) {
     try {
       return from.read(to, at, most);
     } catch (IOException e) {

@@ -57,10 +57,14 @@ final class RunningImport implements AutoCloseable {
   }
 
   RunningImport(SentinelLookup source, int pontoon, Flag... flags) {
+    this(source, at(pontoon), flags);
+  }
+
+  RunningImport(SentinelLookup source, Endpoint pontoon, Flag... flags) {
     running = new LiveImport(source, ImportOptions.of(flags), report, lines::add);
     ended =
         CompletableFuture.runAsync(
-            () -> running.run(new Destination(at(pontoon), 2)),
+            () -> running.run(new Destination(pontoon, 2)),
             work -> Thread.ofPlatform().daemon().start(work));
   }
 

@@ -818,6 +818,25 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Gossip messages dropped: no connection, a full queue or an untrusted sender"),
+  MIRROR_LAG(Of.MIRROR, "pontoon_mirror_lag_seconds", Kind.GAUGE, "", "Age of the last cut that the mirror has replayed; missing before the first"),
+  MIRROR_READY(Of.MIRROR, "pontoon_mirror_ready", Kind.GAUGE, "", "1 if the mirror takes followers; 0 while it loads"),
+  MIRROR_FOLLOWERS(Of.MIRROR, "pontoon_mirror_followers", Kind.GAUGE, "", "Connected followers"),
+  MIRROR_FOLLOWER_LAG(Of.MIRROR, "pontoon_mirror_follower_lag_bytes", Kind.GAUGE, "", "Bytes of the stream that the slowest follower has not acknowledged"),
+  MIRROR_DROPPED_FOLLOWERS(Of.MIRROR, "pontoon_mirror_dropped_followers_total", Kind.COUNT, "", "Followers disconnected because they fell out of the backlog, timed out or broke the protocol"),
+  MIRROR_BATCHES(Of.MIRROR, "pontoon_mirror_batches_total", Kind.COUNT, "", "Batches added to the backlog, one for each cut with changes"),
+  MIRROR_BATCH_BYTES(Of.MIRROR, "pontoon_mirror_batch_bytes_total", Kind.COUNT, "", "Bytes of those batches"),
+  MIRROR_SENT_BYTES(Of.MIRROR, "pontoon_mirror_sent_bytes_total", Kind.COUNT, "", "Bytes of dumps and of the stream sent to followers"),
+  MIRROR_BACKLOG(Of.MIRROR, "pontoon_mirror_backlog_bytes", Kind.GAUGE, "", "Size of the backlog's files"),
+  MIRROR_RESETS(Of.MIRROR, "pontoon_mirror_resets_total", Kind.COUNT, "", "Resets, after which all followers load a dump"),
+  MIRROR_SYNCS(Of.MIRROR, "pontoon_mirror_syncs_total", Kind.COUNT, "kind", "Synchronizations, by kind: full, partial or partial_refused"),
+  MIRROR_DUMP_ERRORS(Of.MIRROR, "pontoon_mirror_dump_errors_total", Kind.COUNT, "", "Dumps that could not be written"),
+  MIRROR_DISK_FULL(Of.MIRROR, "pontoon_mirror_disk_full", Kind.GAUGE, "", "1 while the replay waits for room in the data directory"),
+  MIRROR_STORE_FAILING(Of.MIRROR, "pontoon_mirror_store_failing", Kind.GAUGE, "", "1 while calls to the object store fail"),
+  MIRROR_STORE_ERRORS(Of.MIRROR, "pontoon_mirror_store_errors_total", Kind.COUNT, "", "The mirror's failed calls to the object store"),
+  MIRROR_KEYS(Of.MIRROR, "pontoon_mirror_keys", Kind.GAUGE, "", "Keys that the mirror holds"),
+  MIRROR_SKIPPED_KEYS(Of.MIRROR, "pontoon_mirror_skipped_keys_total", Kind.COUNT, "", "Keys left out because the followers lack their type"),
+  MIRROR_MEMORY(Of.MIRROR, "pontoon_mirror_memory_bytes", Kind.GAUGE, "", "Memory that the mirror's keys use"),
+  MIRROR_MEMORY_LIMIT(Of.MIRROR, "pontoon_mirror_memory_limit_bytes", Kind.GAUGE, "", "The mirror's memory.max"),
 
   HEAP_BYTES(Of.PROCESS, "pontoon_memory_heap_bytes", Kind.GAUGE, "", "The JVM's heap in use"),
   RESIDENT_BYTES(
@@ -893,6 +912,7 @@ public enum MetricName {
   public enum Of {
     NODE,
     ROUTER,
+    MIRROR,
     /** Once for each process, whatever runs in it. */
     PROCESS;
 

@@ -65,7 +65,7 @@ public record BackupDirectory(Path directory, int keep) {
   }
 
   /** Deletes a file, or a directory with all that is in it, if it is there. */
-  static void delete(Path path) throws IOException {
+  public static void delete(Path path) throws IOException {
     if (Files.exists(path)) {
       try (Stream<Path> files = Files.walk(path)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

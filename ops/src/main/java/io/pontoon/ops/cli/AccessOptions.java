@@ -163,7 +163,7 @@ final class AccessOptions {
         serverName);
   }
 
-  private static String firstLine(Path file) throws StartupException {
+  static String firstLine(Path file) throws StartupException {
     try (var lines = Files.newBufferedReader(file)) {
       String first = lines.readLine();
       if (first == null || first.isEmpty()) {

@@ -70,7 +70,7 @@ import picocli.CommandLine.Spec;
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields.
 final class ArchiveCommand implements Runnable {
-  private static final String URL =
+  static final String URL =
       "The archive: s3://bucket/prefix or file:///path (default: archive.url).";
   private static final String SERVER = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.";
   private static final String DRY_RUN = "Only show what would be deleted.";

@@ -69,22 +69,7 @@ final class ServeCommand implements Callable<Integer> {
         .footer("--options.NAME=VALUE gives any option of CONFIG SET a start value.")
         .sortOptions(false)
         .abbreviateSynopsis(true);
-    for (Setting<?> setting : command.serving.schema().settings()) {
-      // A percent sign would be a format to picocli.
-      String meaning =
-          setting.meaning()
-              + " ("
-              + setting.kind().allowed()
-              + "; default "
-              + (setting.defaultText().isEmpty() ? "none" : setting.defaultText())
-              + ")";
-      spec.addOption(
-          OptionSpec.builder(flags(command.serving.schema().names(setting)))
-              .paramLabel("X")
-              .type(String.class)
-              .description(meaning.replace("%", "%%"))
-              .build());
-    }
+    addSettings(spec, command.serving.schema());
     for (Setting<?> alias : command.serving.schema().converted()) {
       spec.addOption(
           OptionSpec.builder(alias.flag())
@@ -101,6 +86,38 @@ final class ServeCommand implements Callable<Integer> {
     return line;
   }
 
+  /** Adds a flag for each setting, under all its names. */
+  static void addSettings(CommandSpec spec, Schema schema) {
+    for (Setting<?> setting : schema.settings()) {
+      // A percent sign would be a format to picocli.
+      String meaning =
+          setting.meaning()
+              + " ("
+              + setting.kind().allowed()
+              + "; default "
+              + (setting.defaultText().isEmpty() ? "none" : setting.defaultText())
+              + ")";
+      spec.addOption(
+          OptionSpec.builder(flags(schema.names(setting)))
+              .paramLabel("X")
+              .type(String.class)
+              .description(meaning.replace("%", "%%"))
+              .build());
+    }
+  }
+
+  /** The settings that the command line has, by their names. */
+  static Map<String, String> given(CommandSpec spec, List<Setting<?>> settings) {
+    Map<String, String> flags = new LinkedHashMap<>();
+    for (Setting<?> setting : settings) {
+      String text = spec.commandLine().getParseResult().matchedOptionValue(setting.flag(), null);
+      if (text != null) {
+        flags.put(setting.name(), text);
+      }
+    }
+    return flags;
+  }
+
   private static String[] flags(List<String> names) {
     return names.stream().map(name -> "--" + name).toArray(String[]::new);
   }
@@ -114,17 +131,11 @@ final class ServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws StartupException {
-    Map<String, String> flags = new LinkedHashMap<>();
     Schema schema = serving.schema();
     List<Setting<?>> settings = new ArrayList<>(schema.converted());
     settings.addAll(schema.settings());
     schema.options().forEach(option -> settings.add(option.setting()));
-    for (Setting<?> setting : settings) {
-      String text = spec.commandLine().getParseResult().matchedOptionValue(setting.flag(), null);
-      if (text != null) {
-        flags.put(setting.name(), text);
-      }
-    }
+    Map<String, String> flags = given(spec, settings);
     if (spec.findOption(Serving.STATEFUL_SET) != null
         && spec.commandLine().getParseResult().matchedOptionValue(Serving.STATEFUL_SET, false)) {
       flags.put(Serving.STATEFUL_SET, "");

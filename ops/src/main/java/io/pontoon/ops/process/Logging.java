@@ -37,7 +37,7 @@ public final class Logging {
   private Logging() {}
 
   /** For a process whose standard output is its log. */
-  static void toConsole() {
+  public static void toConsole() {
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
     start(appender);
   }

@@ -46,6 +46,23 @@ public final class MemoryFit {
     if (config.get(NodeConfig.MEMORY_MAX) != 0 || memory <= 0) {
       return config;
     }
+    return config.with(NodeConfig.MEMORY_MAX, dataBytes("node", nodes, memory, heap));
+  }
+
+  /** The memory limit of a mirror: {@code given}, or for 0 what a node would have. */
+  public static long ofMirror(long given) throws StartupException {
+    return ofMirror(given, ProcessMemory.machineBytes(), Runtime.getRuntime().maxMemory());
+  }
+
+  static long ofMirror(long given, long memory, long heap) throws StartupException {
+    if (given != 0) {
+      return given;
+    }
+    return memory <= 0 ? Long.MAX_VALUE : dataBytes("mirror", 1, memory, heap);
+  }
+
+  private static long dataBytes(String process, int nodes, long memory, long heap)
+      throws StartupException {
     // Netty's buffers may take as much as the heap.
     long data = (memory - 2 * heap - JVM_BYTES) / 100 * PERCENT / nodes;
     if (data < LEAST_BYTES) {
@@ -57,11 +74,12 @@ public final class MemoryFit {
               + " MB, buffers and the JVM; give it 512 MB or more, or set memory.max");
     }
     log.info(
-        "memory: {} MB in total, {} for the node's data, {} for the heap, the rest for buffers and"
+        "memory: {} MB in total, {} for the {}'s data, {} for the heap, the rest for buffers and"
             + " the JVM",
         memory / MB,
         data / MB,
+        process,
         heap / MB);
-    return config.with(NodeConfig.MEMORY_MAX, data);
+    return data;
   }
 }

@@ -93,7 +93,7 @@ final class ReplyText {
       case '+' -> escape(reply.utf8(), false);
       default ->
           '"'
-              + utf8(reply).map(text -> escape(text, true)).orElseGet(() -> binary(reply.text()))
+              + utf8(reply).map(text -> escape(text, true)).orElseGet(() -> Words.escaped(reply.text()))
               + '"';
     };
   }
@@ -121,28 +121,7 @@ final class ReplyText {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Character.isISOControl(c) || (quoted && (c == '"' || c == '\\'))) {
-        shown.append(binary(Words.bytes(String.valueOf(c))));
-      } else {
-        shown.append(c);
-      }
-    }
-    return shown.toString();
-  }
-
-  /**
-   * Quotes and escapes a byte string, which has one character for each byte, so that {@link Words}
-   * can parse it.
-   */
-  private static String binary(String bytes) {
-    StringBuilder shown = new StringBuilder();
-    for (int i = 0; i < bytes.length(); i++) {
-      char c = bytes.charAt(i);
-      int known = "\n\r\t\"\\".indexOf(c);
-      if (known >= 0) {
-        shown.append('\\').append("nrt\"\\".charAt(known));
-      } else if (c < ' ' || c > '~') {
-        shown.append("\\x").append(Character.forDigit(c >> 4, 16));
-        shown.append(Character.forDigit(c & 15, 16));
+        shown.append(Words.escaped(Words.bytes(String.valueOf(c))));
       } else {
         shown.append(c);
       }

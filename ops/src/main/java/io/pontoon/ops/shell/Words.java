@@ -46,6 +46,24 @@ public final class Words {
     return words;
   }
 
+  /** Escapes a word, so that it can stand between double quotes and is printable ASCII. */
+  public static String escaped(String bytes) {
+    StringBuilder shown = new StringBuilder();
+    for (int i = 0; i < bytes.length(); i++) {
+      char c = bytes.charAt(i);
+      int known = "\n\r\t\"\\".indexOf(c);
+      if (known >= 0) {
+        shown.append('\\').append("nrt\"\\".charAt(known));
+      } else if (c < ' ' || c > '~') {
+        shown.append("\\x").append(Character.forDigit(c >> 4, 16));
+        shown.append(Character.forDigit(c & 15, 16));
+      } else {
+        shown.append(c);
+      }
+    }
+    return shown.toString();
+  }
+
   private boolean atSeparator() {
     return at == line.length() || " \t\r\n".indexOf(line.charAt(at)) >= 0;
   }

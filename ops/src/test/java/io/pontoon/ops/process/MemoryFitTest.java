@@ -25,6 +25,14 @@ class MemoryFitTest {
   }
 
   @Test
+  void aMirrorGetsWhatANodeWould() throws StartupException {
+    assertEquals(76, MemoryFit.ofMirror(0, 512 * MB, 128 * MB) / MB);
+    assertEquals(716, MemoryFit.ofMirror(0, 1L << 40, 64L << 30) >> 30);
+    assertEquals(7, MemoryFit.ofMirror(7, 64 * MB, 32 * MB));
+    assertThrows(StartupException.class, () -> MemoryFit.ofMirror(0, 256 * MB, 64 * MB));
+  }
+
+  @Test
   void whatTheUserSaysCounts() throws StartupException {
     assertEquals(7, data(NodeConfig.defaults().with(NodeConfig.MEMORY_MAX, 7 * MB), 1, 64, 32));
   }

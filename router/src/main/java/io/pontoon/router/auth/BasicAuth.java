@@ -26,7 +26,7 @@ public final class BasicAuth implements MetricsServer.Readers {
   private static final Command READ = Command.named("INFO");
 
   /** The server has one thread, so a guesser is not kept waiting but refused: after ten tries. */
-  private static final long DELAY_NANOS_MAX = 100_000_000;
+  public static final long DELAY_NANOS_MAX = 100_000_000;
 
   private final Function<String, Account> accounts;
   private final BiConsumer<String, String> onFailure;
@@ -101,7 +101,7 @@ public final class BasicAuth implements MetricsServer.Readers {
   }
 
   /** Empty when the header is of another kind. */
-  private static String credentials(String header) {
+  public static String credentials(String header) {
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return "";
     }

@@ -18,14 +18,14 @@ import java.util.Optional;
  * slow hash. Once a user's passwords have been seen, wrong ones take none either; they are slowed
  * by {@link #delayNanos} instead. Thread-safe.
  */
-final class Passwords {
+public final class Passwords {
   private static final int REMEMBERED_MAX = 4 * Users.COUNT_MAX;
   private static final long DELAY_OF_FAILURE_NANOS = 10_000_000;
   private static final long DELAY_NANOS_MAX = 1_000_000_000;
   private static final Duration FAILURES_COUNT_FOR = Duration.ofSeconds(10);
 
   /** Logins of one user from one host. Slowing by user alone would let anybody slow its owner. */
-  record Origin(String host, String user) {}
+  public record Origin(String host, String user) {}
 
   private record Guess(List<PasswordHash> hashes, ByteBuffer keyed) {}
 
@@ -36,7 +36,7 @@ final class Passwords {
   private final Cache<Guess, Boolean> wrong = bounded().build();
   private final Cache<Origin, Integer> failures;
 
-  Passwords(Clock clock) {
+  public Passwords(Clock clock) {
     failures = bounded().ticker(clock::monotonicNanos).expireAfterWrite(FAILURES_COUNT_FOR).build();
   }
 
@@ -97,7 +97,7 @@ final class Passwords {
     return found != null;
   }
 
-  void failed(Origin origin) {
+  public void failed(Origin origin) {
     failures.asMap().merge(origin, 1, (count, one) -> Math.min(count + one, 1_000));
   }
 
@@ -105,7 +105,7 @@ final class Passwords {
    * How long a login waits before it is looked at, for the failures before it. The right password
    * waits as well, or a guesser would take silence for no and connect again.
    */
-  long delayNanos(Origin origin) {
+  public long delayNanos(Origin origin) {
     Integer count = failures.getIfPresent(origin);
     return count == null ? 0 : Math.min(DELAY_NANOS_MAX, count * DELAY_OF_FAILURE_NANOS);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.ArchiveConfig;
+import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.ops.monitoring.AlertRules;
@@ -149,7 +150,7 @@ class DocsTest {
   @Test
   void settingsAndMetricsAreThoseOfTheTables() {
     String all =
-        SettingReference.markdown(NodeConfig.SCHEMA, RouterConfig.SCHEMA, ArchiveConfig.SCHEMA);
+        SettingReference.markdown(NodeConfig.SCHEMA, RouterConfig.SCHEMA, ArchiveConfig.SCHEMA, MirrorConfig.SCHEMA);
     List<String> sections = List.of(all.split("\n(?=## )"));
     String ofNode = sections.get(0) + sections.get(1);
     String ofRouter = sections.get(0) + sections.get(2);
@@ -210,7 +211,8 @@ class DocsTest {
                 ? isCommand(found.group(1), found.group(2))
                 : NodeConfig.SCHEMA.find(setting) != null
                     || RouterConfig.SCHEMA.find(setting) != null
-                    || ArchiveConfig.SCHEMA.find(setting) != null;
+                    || ArchiveConfig.SCHEMA.find(setting) != null
+ || MirrorConfig.SCHEMA.find(setting) != null;
         if (!known) {
           unknown.add(name + ": " + found.group());
         }

@@ -16,7 +16,7 @@ final class SettingReference {
    * Generates the page. Rows that are equal for nodes and routers are printed once, in a section of
    * their own.
    */
-  static String markdown(Schema node, Schema router, Schema archive) {
+  static String markdown(Schema node, Schema router, Schema archive, Schema mirror) {
     List<String> ofNode = rows(node);
     List<String> ofRouter = rows(router);
     Predicate<String> isShared = row -> ofNode.contains(row) && ofRouter.contains(row);
@@ -25,7 +25,8 @@ final class SettingReference {
         section("Settings of nodes and routers", node, isShared),
         section("Settings of a node", node, isShared.negate()),
         section("Settings of a router", router, isShared.negate()),
-        section("Settings of an archive", archive, row -> true));
+        section("Settings of an archive", archive, row -> true),
+        section("Settings of a mirror", mirror, row -> true));
   }
 
   private static String section(String title, Schema schema, Predicate<String> shown) {

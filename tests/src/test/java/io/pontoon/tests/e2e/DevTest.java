@@ -59,7 +59,7 @@ class DevTest {
     Set<String> missing = new TreeSet<>();
     Scrape scrape = Scrape.of(url);
     for (MetricName name : MetricName.values()) {
-      if (!scrape.names().contains(name.text())) {
+      if (name.of() != MetricName.Of.MIRROR && !scrape.names().contains(name.text())) {
         missing.add(name.text());
       }
     }

@@ -74,12 +74,12 @@ final class ServerCommands {
     commands.bindWriting("slaveof", (args, client, to) -> replicaOf(args, to));
     commands.bind(
         "shutdown", refused("ERR SHUTDOWN is not supported; send SIGTERM to each process"));
-    commands.bind(
-        "sync",
-        refused("ERR replicating from Pontoon is not supported; 'pontoon backup' writes a dump"));
-    commands.bind(
-        "psync",
-        refused("ERR replicating from Pontoon is not supported; 'pontoon backup' writes a dump"));
+    for (String name : List.of("sync", "psync")) {
+      commands.bind(
+          name,
+          refused(
+              "ERR replicating from Pontoon is not supported on this port; replicate from 'pontoon mirror', or write a dump with 'pontoon backup'"));
+    }
   }
 
   private void resetSlowLogs(RespWriter to) {

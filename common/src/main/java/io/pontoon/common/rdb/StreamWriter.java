@@ -32,6 +32,7 @@ public final class StreamWriter {
   private int entryElements;
 
   private long packs;
+  private boolean isCounted;
 
   /** With {@code extended}, the caller writes the additional fields that Redis 8.8 expects. */
   public StreamWriter(ValueWriter to, boolean extended) {
@@ -169,8 +170,20 @@ public final class StreamWriter {
    */
   public void endEntries(long count) {
     closePack();
-    to.count(packs);
+    if (!isCounted) {
+      to.count(packs);
+    }
     to.number(count);
+  }
+
+  /**
+   * Writes the number of listpacks in advance, so that the value can be {@linkplain
+   * ValueWriter#taken taken} in pieces. {@code other} has received the entries that will follow.
+   */
+  public void countLike(StreamWriter other) {
+    other.closePack();
+    to.count(other.packs);
+    isCounted = true;
   }
 
   public void number(long number) {

@@ -30,7 +30,11 @@ public final class ValueWriter {
   private final Set<TargetSpecific> targetSpecific;
 
   public ValueWriter(int capacity) {
-    this(capacity, RdbTarget.DEFAULT, EnumSet.noneOf(TargetSpecific.class));
+    this(capacity, RdbTarget.DEFAULT);
+  }
+
+  public ValueWriter(int capacity, RdbTarget target) {
+    this(capacity, target, EnumSet.noneOf(TargetSpecific.class));
   }
 
   ValueWriter(int capacity, RdbTarget target, Set<TargetSpecific> targetSpecific) {
@@ -101,9 +105,14 @@ public final class ValueWriter {
 
   /** Writes version and checksum. */
   public void end() {
+    end(bytes[0], 0);
+  }
+
+  /** The same for a value of this form whose first bytes, with this checksum, have been taken. */
+  public void end(byte form, long checksum) {
     reserve(FOOTER);
     int version =
-        switch (bytes[0]) {
+        switch (form) {
           case ValueForm.HASH_EXPIRING -> RdbVersion.REDIS_7_4;
           case ValueForm.STREAM_LISTPACKS_3 -> RdbVersion.REDIS_7_2;
           case ValueForm.STREAM_LISTPACKS_5, ValueForm.ARRAY -> RdbVersion.REDIS_8_8;
@@ -112,7 +121,7 @@ public final class ValueWriter {
         };
     bytes[length++] = (byte) version;
     bytes[length++] = 0;
-    putLittleEndian(Crc64.update(0, bytes, 0, length));
+    putLittleEndian(Crc64.update(checksum, bytes, 0, length));
   }
 
   /** The format version in the footer of a payload. */

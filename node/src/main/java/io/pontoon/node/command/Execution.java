@@ -87,6 +87,7 @@ public final class Execution {
   private GroupSettings settings;
   private LargeCommand large;
   private Work work = new Work();
+  private CallRecorder recorder;
   private Execution nested;
   private boolean isNested;
   private Slicing slicing = Slicing.NONE;
@@ -313,6 +314,16 @@ public final class Execution {
     innerTimer = timer;
   }
 
+  /** Sets who is shown the calls and their changes; before the first command. */
+  public void recordWith(CallRecorder with) {
+    recorder = with;
+  }
+
+  /** Null in a node. */
+  public CallRecorder recorder() {
+    return recorder;
+  }
+
   public CallTimer timer() {
     return timer;
   }
@@ -340,6 +351,7 @@ public final class Execution {
       nested.counts = counts;
       nested.work = work;
       nested.events = events;
+      nested.recorder = recorder;
       nested.fetched = fetched;
       nested.settings = settings;
       if (large != null) {

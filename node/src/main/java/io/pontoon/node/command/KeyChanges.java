@@ -1,4 +1,6 @@
 package io.pontoon.node.command;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
@@ -91,7 +93,14 @@ public final class KeyChanges {
     changedByCommand(key, 0, key.length);
   }
 
+  private void record(byte[] key, int offset, int length) {
+    if (x.recorder() != null) {
+      x.recorder().changed(key, offset, length);
+    }
+  }
+
   private void changedByCommand(byte[] key, int offset, int length) {
+    record(key, offset, length);
     x.events.changed(key, offset, length, trial);
     if (!trial) {
       invalidateReads(key, offset, length);
@@ -114,6 +123,9 @@ public final class KeyChanges {
    * changes as modifications of the key, so a WATCH must not fail.
    */
   public void mayChangeKeys() {
+    if (x.recorder() != null) {
+      x.recorder().mayChangeKeys();
+    }
     KeyCursor keys = new KeyCursor();
     for (keys.reset(x.spec(), args); !trial && keys.next(); ) {
       transactions.keyChanged(args.array(), args.offset(keys.index()), args.length(keys.index()));
@@ -169,6 +181,9 @@ public final class KeyChanges {
   }
 
   private void invalidateAffected(BiPredicate<ByteBuffer, Long> isAffected) {
+    if (x.recorder() != null) {
+      x.recorder().beforeFlushOrSwap(x);
+    }
     if (trial) {
       return;
     }
@@ -232,6 +247,7 @@ public final class KeyChanges {
   }
 
   private void removed(EventClass of, String event, byte[] key, int offset, int length) {
+    record(key, offset, length);
     invalidateReads(key, offset, length);
     signalReady(key, offset, length);
     notifySubscribers(of, event, key, offset, length);
@@ -269,8 +285,18 @@ public final class KeyChanges {
       return 0;
     }
     try {
-      return keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed);
+      if (x.recorder() == null) {
+        return keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed);
+      }
+      List<byte[]> fields = new ArrayList<>();
+      int count =
+          keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed.andThen(fields::add));
+      if (count > 0) {
+        x.recorder().fieldsExpired(Arrays.copyOfRange(key, offset, offset + length), fields);
+      }
+      return count;
     } catch (DamagedValueException damaged) {
+      record(key, offset, length);
       // Stop sweeping the damaged hash. Otherwise the leader would list it again in every expiry
       // sweep.
       keyspace.expiry().stopSweepingFields(keyspace.find(key, offset, length, Long.MIN_VALUE));

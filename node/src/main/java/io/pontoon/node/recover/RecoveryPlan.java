@@ -1,4 +1,6 @@
 package io.pontoon.node.recover;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
@@ -21,7 +23,7 @@ public final class RecoveryPlan {
   private final Map<Integer, SurvivingGroup> groups = new TreeMap<>();
   private final Map<Integer, BitSet> taken = new TreeMap<>();
   private final BitSet lost = new BitSet();
-  private final Map<Transactions.Id, Boolean> committed = new TreeMap<>();
+  private final Map<Transactions.Id, Boolean> committed;
 
   /** {@code map}: the newest that a survivor has. */
   public RecoveryPlan(ClusterMap map, List<SurvivingGroup> surviving) {
@@ -33,43 +35,56 @@ public final class RecoveryPlan {
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       assign(slot);
     }
-    for (SurvivingGroup group : surviving) {
-      group.transactions().parts().forEach(this::resolve);
-    }
+    Map<Integer, Transactions> transactions = new TreeMap<>();
+    surviving.forEach(group -> transactions.put(group.id(), group.transactions()));
+    committed = outcomes(transactions);
   }
 
-  /** Of the groups that have a slot, the one where it arrived last has its newest keys. */
   private void assign(int slot) {
-    SurvivingGroup newest = null;
+    SurvivingGroup owner = owner(map, groups, slot);
+    (owner == null ? lost : taken.get(owner.id())).set(slot);
+  }
+
+  /**
+   * Of the groups that have a slot, the one where it arrived last has its newest keys. Returns null
+   * if the slot is lost.
+   */
+  public static <G extends SlotHolder> @Nullable G owner(ClusterMap map, Map<Integer, G> groups, int slot) {
+    G newest = null;
     boolean moved = false;
-    for (SurvivingGroup group : groups.values()) {
+    for (G group : groups.values()) {
       long since = group.ownership().since(slot);
       moved |= since > 0;
-      if (group.slots().get(slot) && (newest == null || since > newest.ownership().since(slot))) {
+      if (group.hasKeysOf(slot) && (newest == null || since > newest.ownership().since(slot))) {
         newest = group;
       }
     }
-    SurvivingGroup owner = groups.get(map.slots().of(slot));
-    if (newest != null) {
-      taken.get(newest.id()).set(slot);
-    } else if (!moved && owner != null && owner.ownership().holds(slot)) {
-      taken.get(owner.id()).set(slot); // it is empty
-    } else {
-      lost.set(slot);
+    G owner = groups.get(map.slots().of(slot));
+    boolean isEmpty = !moved && owner != null && owner.ownership().holds(slot);
+    return newest == null && isEmpty ? owner : newest;
+  }
+
+  /** Each transaction that is under way in these groups, and whether it is committed. */
+  public static Map<Transactions.Id, Boolean> outcomes(Map<Integer, Transactions> groups) {
+    Map<Transactions.Id, Boolean> outcomes = new TreeMap<>();
+    for (Transactions group : groups.values()) {
+      for (Transactions.Part part : group.parts()) {
+        outcomes.merge(part.id(), isCommitted(part, groups), Boolean::logicalOr);
+      }
     }
+    return outcomes;
   }
 
   /** The rule of a running cluster: committed exactly when all groups have granted. */
-  private void resolve(Transactions.Part part) {
+  private static boolean isCommitted(Transactions.Part part, Map<Integer, Transactions> groups) {
     boolean allGranted = true;
     boolean anyCommitted = false;
     for (int id : part.groups()) {
-      State state = groups.containsKey(id) ? groups.get(id).transactions().state(part.id()) : null;
+      State state = groups.containsKey(id) ? groups.get(id).state(part.id()) : null;
       allGranted &= state == State.GRANTED;
       anyCommitted |= state == State.COMMITTED;
     }
-    committed.merge(
-        part.id(), part.isGranted() && (allGranted || anyCommitted), Boolean::logicalOr);
+    return part.isGranted() && (allGranted || anyCommitted);
   }
 
   /** The name of the cluster that was. */
@@ -107,8 +122,12 @@ public final class RecoveryPlan {
 
   /** The newest prefix rules that the map or any group shows: their change is committed. */
   public ClusterRules rules() {
-    return groups().stream()
-        .map(SurvivingGroup::rules)
+    return newestRules(map, groups().stream().map(SurvivingGroup::rules));
+  }
+
+  /** The same for groups with these rules. */
+  public static ClusterRules newestRules(ClusterMap map, Stream<ClusterRules> ofGroups) {
+    return ofGroups
         .reduce(map.rules(), (one, other) -> other.revision() > one.revision() ? other : one);
   }
 

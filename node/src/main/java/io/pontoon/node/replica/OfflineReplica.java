@@ -154,13 +154,23 @@ public final class OfflineReplica implements AutoCloseable {
    * that never moved for its own; only keys tell that it is.
    */
   public BitSet slots() {
-    SlotOwnership ownership = ownership();
     BitSet slots = new BitSet();
     for (int slot = 0; slot < Slots.COUNT; slot++) {
-      boolean used = ownership.since(slot) > 0 || machine.keyspace().walk().slotEntries(slot) > 0;
-      slots.set(slot, (ownership.holds(slot) && used) || ownership.outgoing().containsKey(slot));
+      slots.set(slot, hasKeysOf(slot));
     }
     return slots;
+  }
+
+  /** Whether a slot is one of {@link #slots}. */
+  public boolean hasKeysOf(int slot) {
+    SlotOwnership ownership = ownership();
+    boolean used = ownership.since(slot) > 0 || machine.keyspace().walk().slotEntries(slot) > 0;
+    return ownership.holds(slot) ? used : ownership.outgoing().containsKey(slot);
+  }
+
+  /** How far Unix time was ahead of the log's time at the last entry, in ms. */
+  public long unixAhead() {
+    return unixAhead;
   }
 
   /**

@@ -302,6 +302,10 @@ public final class EntryWriter {
     if (newLength == length) {
       return entry;
     }
+    if (journal != null) { // Patches cannot lengthen a string again.
+      locate(entry);
+      journal.changing(cell, placedHash);
+    }
     if (newLength < length / 2 || !Cell.needsWide(keyLength, newLength)) {
       return splice(entry, newLength, length - newLength, keyScratch, 0, 0);
     }

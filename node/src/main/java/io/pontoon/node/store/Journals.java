@@ -1,4 +1,5 @@
 package io.pontoon.node.store;
+import org.jspecify.annotations.Nullable;
 
 import io.pontoon.node.store.index.DatabaseMap;
 import org.jspecify.annotations.NullMarked;
@@ -6,7 +7,14 @@ import org.jspecify.annotations.NullMarked;
 /** Makes the changes of a keyspace undoable, within one log entry or over several. */
 @NullMarked
 public final class Journals {
+  /** Learns whether the changes that were made under a journal are kept or undone. */
+  public interface Listener {
+    /** {@code spansEntries} is true for the journal of {@link #resume}. */
+    void journalEnded(boolean spansEntries, boolean isKept);
+  }
+
   private final Keyspace keyspace;
+  private @Nullable Listener listener;
   private final UndoJournal journal = new UndoJournal(false);
 
   /** The journal for changes that stay undoable over several log entries; see {@link #resume}. */
@@ -41,7 +49,7 @@ public final class Journals {
   public void undo() {
     keyspace.writer().keepsIn(null);
     undo(journal);
-    keep();
+    end(false);
   }
 
   private void undo(UndoJournal changes) {
@@ -57,9 +65,16 @@ public final class Journals {
 
   /** Makes the changes since {@link #begin} permanent. */
   public void keep() {
+    end(true);
+  }
+
+  private void end(boolean isKept) {
     journal.clear();
     isUndoable = false;
     keyspace.writer().keepsIn(null);
+    if (listener != null) {
+      listener.journalEnded(false, isKept);
+    }
   }
 
   /**
@@ -93,6 +108,27 @@ public final class Journals {
     }
     openJournal.clear();
     keyspace.writer().pages().ids().releaseRetained();
+    if (listener != null) {
+      listener.journalEnded(true, keep);
+    }
+  }
+
+  /** Whether changes are being recorded in the journal of {@link #resume}. */
+  public boolean spansEntries() {
+    return isUndoable && current.spansEntries();
+  }
+
+  /**
+   * Reverts the changes that were made after a {@link #resume}, without ending their journal. Call
+   * it once after {@link #begin}; {@link #undo} then brings the changes back.
+   */
+  public void hideSuspended() {
+    swapping(keyspace.databaseMap());
+    undo(openJournal);
+  }
+
+  public void listen(Listener next) {
+    listener = next;
   }
 
   /** Called before databases are swapped, so that the swap can be undone. */

@@ -307,8 +307,13 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
 
   /** Begins to download all pieces of a base, in the order of its manifest. */
   public Reads pieces(Base base) {
+    return pieces(base, base.manifest().parts());
+  }
+
+  /** The same for some of its snapshots. */
+  public Reads pieces(Base base, List<Manifest.Part> parts) {
     List<ObjectStore.Entry> pieces = new ArrayList<>();
-    for (Manifest.Part part : base.manifest().parts()) {
+    for (Manifest.Part part : parts) {
       for (int number = 0; number < part.hashes().size(); number++) {
         pieces.add(
             new ObjectStore.Entry(

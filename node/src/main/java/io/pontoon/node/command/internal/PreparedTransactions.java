@@ -339,14 +339,44 @@ public final class PreparedTransactions {
     long seed = x.seed;
     long ahead = x.unixAhead();
     int room = x.result.room();
-    byte[] command = part.command();
-    // Only cluster version 6 has uploads, and their references carry no flag for it.
-    boolean wasUploaded = x.large().decode(x, command).id() != CommandCodec.id(command, 0);
-    x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
+    boolean wasUploaded = decode(x, part);
     boolean isTried = !compound.isOfAllKeys(compound.part(), x.args);
     x.asTried(part.stamp(), part.seed(), part.unixAhead(), isTried ? part.room() : room);
     final boolean wasOpen = OpenTransaction.end(x, part.id(), true);
     x.events.invalidateInTrial(isTried);
+    if (x.recorder() != null) {
+      x.recorder().beforeCommit(part.id());
+    }
+    runAsTried(x, part, wasUploaded);
+    if (x.recorder() != null) {
+      x.recorder().afterCommit();
+    }
+    x.events.invalidateInTrial(false);
+    boolean same = wanted && x.result.isAlike();
+    final byte[] replies =
+        java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);
+    if (isTried || wanted) {
+      x.result.replaceFrom(begin);
+    }
+    x.watches.end(PartHeader.read(x.args).watch());
+    x.transactions.end(part, true);
+    unlocked(x, part, wasOpen);
+    x.asTried(now, seed, ahead, room);
+    return replies;
+  }
+
+  /** Makes a granted part the current command. Returns whether it was uploaded. */
+  private static boolean decode(Execution x, Part part) {
+    byte[] command = part.command();
+    // Only cluster version 6 has uploads, and their references carry no flag for it.
+    boolean wasUploaded = x.large().decode(x, command).id() != CommandCodec.id(command, 0);
+    x.reply.protocol((CommandCodec.flags(command, 0) & CommandCodec.RESP3) != 0);
+    return wasUploaded;
+  }
+
+  /** Executes the commands of a granted part by the rules under which it was granted. */
+  private void runAsTried(Execution x, Part part, boolean wasUploaded) {
+    byte[] command = part.command();
     boolean extended = x.settings().extendedCommands();
     x.settings()
         .extendedCommands(wasUploaded || (CommandCodec.flags(command, 0) & TRIED_EXTENDED) != 0);
@@ -369,18 +399,21 @@ public final class PreparedTransactions {
     x.settings().moduleTypes(modules);
     x.settings().followsRedis8(followsRedis8);
     x.settings().followsVersion10(followsVersion10);
-    x.events.invalidateInTrial(false);
-    boolean same = wanted && x.result.isAlike();
-    final byte[] replies =
-        java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);
-    if (isTried || wanted) {
-      x.result.replaceFrom(begin);
-    }
-    x.watches.end(PartHeader.read(x.args).watch());
-    x.transactions.end(part, true);
-    unlocked(x, part, wasOpen);
-    x.asTried(now, seed, ahead, room);
-    return replies;
+  }
+
+  /**
+   * Changes the keys as the commit of a granted part will, but leaves the part prepared. The caller
+   * must have begun a journal, and must undo it before the next entry is applied.
+   */
+  public void rehearse(Execution x, Part part) {
+    long ahead = x.unixAhead();
+    int events = x.events.mark();
+    boolean wasUploaded = decode(x, part);
+    x.asTried(part.stamp(), part.seed(), part.unixAhead(), part.room());
+    x.changes.beginTrial();
+    runAsTried(x, part, wasUploaded);
+    x.events.rollBack(events);
+    x.unixAhead(ahead);
   }
 
   /** An open transaction may have locked far more keys than are awaited. */

@@ -118,7 +118,7 @@ public final class SeriesType implements ModuleDataType {
     dump.name = SeriesNames.relative(series.cell.key());
     dump.options = series.options;
     dump.labels = series.cell.labels();
-    dump.links = to.isBackup() ? series.cell.links() : dump.links;
+    dump.links = to.withLinks() ? series.cell.links() : dump.links;
     dump.last = new Sample(series.lastTime(), series.lastValue());
     dump.samples = series.count();
     dump.chunks = series.blockCount();

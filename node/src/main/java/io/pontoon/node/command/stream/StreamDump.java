@@ -1,4 +1,5 @@
 package io.pontoon.node.command.stream;
+import io.pontoon.node.command.type.DumpOutput;
 
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamWriter;
@@ -53,12 +54,30 @@ public final class StreamDump {
 
   /** Returns false after writing an error reply if the dump does not fit. */
   static boolean write(Streams stream, ValueWriter writer, long unixAhead, IntPredicate fits) {
-    StreamDump dump = new StreamDump(stream, writer, unixAhead, fits);
-    stream.visit(StreamId.MIN, StreamId.MAX, dump::entry);
-    if (dump.isWhole) {
-      dump.rest();
+    return new StreamDump(stream, writer, unixAhead, fits).writeAll();
+  }
+
+  /** Counts the dump's listpacks first, so that the output can be drained meanwhile. */
+  static boolean writeDrained(Streams stream, DumpOutput to) {
+    ValueWriter discarded = new ValueWriter(256, to.writer().target());
+    IntPredicate discard =
+        _ -> {
+          discarded.taken();
+          return true;
+        };
+    StreamDump counting = new StreamDump(stream, discarded, 0, discard);
+    stream.visit(StreamId.MIN, StreamId.MAX, counting::entry);
+    StreamDump dump = new StreamDump(stream, to.writer(), to.unixAhead(), to::fits);
+    dump.writer.countLike(counting.writer);
+    return dump.writeAll();
+  }
+
+  private boolean writeAll() {
+    stream.visit(StreamId.MIN, StreamId.MAX, this::entry);
+    if (isWhole) {
+      rest();
     }
-    return dump.isWhole;
+    return isWhole;
   }
 
   /**

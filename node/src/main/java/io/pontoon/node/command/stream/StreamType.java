@@ -10,6 +10,8 @@ import org.jspecify.annotations.NullMarked;
 /** The {@link DataType} for streams. */
 @NullMarked
 public final class StreamType implements DataType {
+  private static final long BUFFERED_BYTES_MAX = 4 << 20;
+
   @Override
   public String name() {
     return "stream";
@@ -21,11 +23,14 @@ public final class StreamType implements DataType {
   }
 
   /**
-   * Dumps the stream. The dump begins with a count that is filled in last. So the writer must keep
-   * all bytes until the end, and is never drained.
+   * Dumps the stream. The dump begins with a count that is filled in last, so the writer must keep
+   * all bytes until the end. A backup reads a large stream twice instead.
    */
   @Override
   public boolean dump(long entry, DumpOutput to) {
+    if (to.isBackup() && to.keyspace().memory().roughBytes(entry) > BUFFERED_BYTES_MAX) {
+      return StreamDump.writeDrained(to.keyspace().streams().open(entry), to);
+    }
     return StreamDump.write(
         to.keyspace().streams().open(entry), to.writer(), to.unixAhead(), to.limit());
   }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * @param limit tells whether the given number of additional bytes may be written
  * @param drain may take the bytes written so far from the writer, so that a large value needs
  *     little heap
- * @param isBackup whether all keys are dumped together, so that a value may name others
+ * @param isBackup whether the value is dumped outside a node, so that it blocks no lane
+ * @param withLinks whether all keys are dumped together, so that a value may name others
  */
 @NullMarked
 public record DumpOutput(
@@ -21,10 +22,10 @@ public record DumpOutput(
     long unixAhead,
     IntPredicate limit,
     Runnable drain,
-    boolean isBackup) {
+    boolean isBackup, boolean withLinks) {
   /** Creates an output that is never drained, so its writer keeps the entire dump. */
   public DumpOutput(Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit) {
-    this(keyspace, writer, unixAhead, limit, () -> {}, false);
+    this(keyspace, writer, unixAhead, limit, () -> {}, false, false);
   }
 
   /**

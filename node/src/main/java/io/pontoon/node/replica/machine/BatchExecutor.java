@@ -1,4 +1,5 @@
 package io.pontoon.node.replica.machine;
+import io.pontoon.node.command.CallRecorder;
 
 import static io.pontoon.node.replica.machine.KeyspaceStateMachine.mix;
 
@@ -131,6 +132,7 @@ final class BatchExecutor {
   /** The execution time of the last command that was resumed after waiting for a lock. */
   private long resumedNanos;
 
+  private @Nullable CallRecorder recorder;
   private RespWriter reply;
   private Execution execution;
 
@@ -228,6 +230,7 @@ final class BatchExecutor {
     execution = new Execution(keyspace, reply, current, state.watches, blocked, transactions);
     accounting.use(execution);
     execution.large(large);
+    execution.recordWith(recorder);
     execution.timeInnerCommands(timer);
     execution.outcomes(outcomes);
     execution.settings(state.settings);
@@ -813,5 +816,19 @@ final class BatchExecutor {
     lateReplies.heard(batchOrigin, now);
     batchOrigin.replyToReads(replies);
     return true;
+  }
+
+  void recordWith(CallRecorder with) {
+    recorder = with;
+    keyspace.journals().listen(with);
+    freshReply();
+  }
+
+  void rehearse(Transactions.Part part) {
+    reply.truncate(0);
+    execution.at(state.stamp, 0);
+    commands.rehearse(execution, part);
+    endLarge();
+    execution.forgetArguments();
   }
 }

@@ -1,4 +1,5 @@
 package io.pontoon.node.replica.machine;
+import io.pontoon.node.command.CallRecorder;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
@@ -191,6 +192,18 @@ public final class Commands implements CommandRunner {
   }
 
   private static void run(Execution x, CommandFunction function) {
+    CallRecorder recorder = x.recorder();
+    if (recorder == null) {
+      execute(x, function);
+      return;
+    }
+    int replyAt = x.reply.length();
+    recorder.beforeCall(x);
+    execute(x, function);
+    recorder.afterCall(x, replyAt);
+  }
+
+  private static void execute(Execution x, CommandFunction function) {
     try {
       if (x.changes.eventClasses() != 0) {
         KeyspaceEvents.run(x, function);
@@ -218,5 +231,10 @@ public final class Commands implements CommandRunner {
   /** The transaction will not be carried out: its keys are free again. */
   public void giveUp(Execution x, Transactions.Id id) {
     PreparedTransactions.giveUp(x, id, false);
+  }
+
+  /** See {@link PreparedTransactions#rehearse}. */
+  void rehearse(Execution x, Transactions.Part part) {
+    prepared.rehearse(x, part);
   }
 }

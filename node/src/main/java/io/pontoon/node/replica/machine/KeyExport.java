@@ -32,7 +32,8 @@ public final class KeyExport {
 
   private final RdbWriter to;
   private final long stamp;
-  private final long unixAhead;
+  private long unixAhead;
+  private boolean withLinks = true;
   private final ValueWriter value;
   private byte[] name = new byte[256];
   private boolean keyWritten;
@@ -51,6 +52,21 @@ public final class KeyExport {
     to.database(0);
   }
 
+  /**
+   * An export for a server that will also receive the later changes. It includes expired keys,
+   * whose deletion follows, and leaves out compaction rules, whose results follow.
+   */
+  public static KeyExport forReplica(RdbWriter to) {
+    KeyExport export = new KeyExport(to, Long.MIN_VALUE, 0);
+    export.withLinks = false;
+    return export;
+  }
+
+  /** Sets how far Unix time is ahead of the times of the following keys, in ms. */
+  public void unixAhead(long millis) {
+    unixAhead = millis;
+  }
+
   /** Keys written so far. */
   public long count() {
     return keys;
@@ -63,7 +79,7 @@ public final class KeyExport {
     } while (cursor != 0);
   }
 
-  void writeKey(Keyspace keyspace, long entry) {
+  public void writeKey(Keyspace keyspace, long entry) {
     if (!keyspace.expiry().isAlive(entry, stamp)) {
       return;
     }
@@ -119,7 +135,7 @@ public final class KeyExport {
           }
         };
     DataTypes.of(keyspace, entry)
-        .dump(entry, new DumpOutput(keyspace, value, unixAhead, more -> true, drain, true));
+        .dump(entry, new DumpOutput(keyspace, value, unixAhead, more -> true, drain, true, withLinks));
     handOn(length);
   }
 

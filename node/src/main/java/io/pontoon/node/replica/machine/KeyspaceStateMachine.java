@@ -1,4 +1,5 @@
 package io.pontoon.node.replica.machine;
+import io.pontoon.node.command.CallRecorder;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
@@ -132,6 +133,19 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** Sets who is told of the slot changes that the log makes. */
   public void onSlotChange(Consumer<SlotChange> listener) {
     slotChanged = listener;
+  }
+
+  /** Shows every later call and change to a recorder; only for a state outside its group. */
+  public void recordWith(CallRecorder recorder) {
+    executor.recordWith(recorder);
+  }
+
+  /**
+   * Changes the keys as the commit of a granted part will, under the journal that the caller has
+   * begun and will undo; only for a state outside its group.
+   */
+  public void rehearse(Transactions.Part part) {
+    executor.rehearse(part);
   }
 
   public GroupState searchState() {

@@ -81,4 +81,9 @@ public final class Effort {
       listener.accept(all);
     }
   }
+
+  /** Discards what was counted since {@link #spent()} returned this value. */
+  public void forgetSince(long earlier) {
+    spent = earlier;
+  }
 }

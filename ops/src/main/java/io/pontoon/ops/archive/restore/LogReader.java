@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads the log objects after a base in order, and checks their chain and their indexes. */
 @NullMarked
-final class LogReader {
+public final class LogReader {
   private final Timeline timeline;
   private final Map<Integer, Long> indexes = new TreeMap<>();
   private final LogEntry.Assembler assembler = new LogEntry.Assembler();
@@ -33,14 +33,14 @@ final class LogReader {
   private boolean hasBegun;
 
   /** Creates a reader that continues after the log object {@code start}. */
-  LogReader(Timeline timeline, LogObject start) {
+  public LogReader(Timeline timeline, LogObject start) {
     this.timeline = timeline;
     this.previous = start.name().toString();
     this.previousHash = start.hash();
     start.header().positions().forEach(position -> indexes.put(position.group(), position.index()));
   }
 
-  static void checkAnchor(Timeline timeline, Base base, LogObject anchor) throws ArchiveException {
+  public static void checkAnchor(Timeline timeline, Base base, LogObject anchor) throws ArchiveException {
     if (!Arrays.equals(anchor.hash(), base.manifest().anchorHash())) {
       throw ArchiveException.damaged(
           timeline.url(anchor.name()) + " is damaged: its hash is not the one in the manifest");
@@ -48,7 +48,7 @@ final class LogReader {
   }
 
   /** Reads the next object, and passes on its complete entries. */
-  void read(LogObject object, Consumer<LogEntry> entries) throws IOException {
+  public void read(LogObject object, Consumer<LogEntry> entries) throws IOException {
     LogName name = object.name();
     if (!object.header().previous().equals(previous)) {
       throw ArchiveException.damaged(

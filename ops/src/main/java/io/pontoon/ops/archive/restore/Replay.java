@@ -1,4 +1,5 @@
 package io.pontoon.ops.archive.restore;
+import io.pontoon.node.store.index.Digest;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.option.BackupOptions;
@@ -39,8 +40,6 @@ public final class Replay implements AutoCloseable {
   private final Spool spool;
   private final Cut cut;
   private final @Nullable Flush flush;
-  private final ClusterMap map;
-  private final KeyspaceStateMachines machines;
   private final Consumer<String> progress;
   private final Map<Integer, Manifest.Part> parts = new TreeMap<>();
   private @Nullable RecoveryPlan plan;
@@ -53,8 +52,6 @@ public final class Replay implements AutoCloseable {
     this.flush = flush;
     this.progress = progress;
     Manifest manifest = spool.base().manifest();
-    this.map = MessageCodec.decode(ClusterMap.class, manifest.map());
-    this.machines = new KeyspaceStateMachines(manifest.settings());
     manifest.parts().forEach(part -> parts.put(part.group(), part));
   }
 
@@ -92,7 +89,7 @@ public final class Replay implements AutoCloseable {
         kept = load(mark, "replaying");
         groups.add(SurvivingGroup.of(mark.group(), 0, kept, _ -> true));
       }
-      plan = new RecoveryPlan(map, groups);
+      plan = new RecoveryPlan(spool.files().map(), groups);
     }
     return plan;
   }
@@ -122,31 +119,28 @@ public final class Replay implements AutoCloseable {
     return keys;
   }
 
+  /** The digest of one group's state at the log index in {@code mark}. */
+  public Digest digest(LogMark mark) throws IOException {
+    try (OfflineReplica replica = load(mark, "replaying")) {
+      return replica.digest();
+    }
+  }
+
   /** Replays one group up to the log index in {@code mark}. The caller closes the replica. */
   OfflineReplica load(LogMark mark, String verb) throws IOException {
-    GroupInfo info = map.group(mark.group());
-    OfflineReplica replica =
-        new OfflineReplica(machines.create(info != null && info.slotsAtFirst(), map.clusterId()));
+    OfflineReplica replica = new OfflineReplica(spool.files().emptyState(mark.group()));
     boolean loaded = false;
     try {
       Manifest.Part part = parts.get(mark.group());
       if (part != null) {
         progress.accept("loading the base of group " + mark.group());
-        try (SnapshotReader snapshot = spool.snapshot(part)) {
-          replica.load(snapshot, part.unixAhead());
-        }
+        spool.files().load(part, replica);
       }
       apply(replica, mark, verb);
       loaded = true;
       return replica;
     } catch (IllegalArgumentException | IllegalStateException unknown) {
-      throw new IOException(
-          "group "
-              + mark.group()
-              + " cannot be replayed: "
-              + unknown.getMessage()
-              + "; use the release that the cluster ran, or a newer one",
-          unknown);
+      throw BaseFiles.unreplayable(mark.group(), unknown);
     } finally {
       if (!loaded) {
         replica.close();
@@ -179,8 +173,7 @@ public final class Replay implements AutoCloseable {
           });
     }
     if (replica.index() != last) {
-      throw ArchiveException.damaged(
-          "the log objects lack entry " + (replica.index() + 1) + " of group " + mark.group());
+      throw BaseFiles.lacksEntry(mark.group(), replica);
     }
   }
 

@@ -36,7 +36,7 @@ final class Spool {
 
   private final Disk disk;
   private final Base base;
-  private final SnapshotStore snapshots;
+  private final BaseFiles files;
   private final Map<Integer, Long> baseIndexes;
   private final Map<Integer, ByteWriter> unwritten = new TreeMap<>();
 
@@ -48,9 +48,9 @@ final class Spool {
     this.disk = disk;
     this.base = base;
     this.baseIndexes = base.cut().indexes();
-    this.snapshots = SnapshotStore.open(disk, NodeFiles.clusterId(base.manifest().cluster()));
+    this.files = new BaseFiles(timeline, base, disk);
     try (Reads pieces = timeline.pieces(base)) {
-      download(timeline, pieces, progress);
+      download(pieces, progress);
     }
   }
 
@@ -68,23 +68,18 @@ final class Spool {
     return last == null ? ClusterSettings.DEFAULTS : last.getValue();
   }
 
-  private void download(Timeline timeline, Reads pieces, Consumer<String> progress)
-      throws IOException {
-    long done = 0;
+  private void download(Reads pieces, Consumer<String> progress) throws IOException {
     for (Manifest.Part part : base.manifest().parts()) {
-      try (SnapshotReceiver file = snapshots.receive(id(part), part.fingerprint(), part.size())) {
-        for (int number = 0; number < part.hashes().size(); number++) {
-          progress.accept(
-              String.format(
-                  Locale.ROOT,
-                  "downloading the base: %,d of %,d bytes",
-                  done + file.position(),
-                  base.manifest().bytes()));
-          file.chunk(file.position(), timeline.piece(base, part, number, pieces));
-        }
-        file.publish();
-      }
-      done += part.size();
+      files.download(
+          part,
+          pieces,
+          done ->
+              progress.accept(
+                  String.format(
+                      Locale.ROOT,
+                      "downloading the base: %,d of %,d bytes",
+                      done,
+                      base.manifest().bytes())));
     }
   }
 
@@ -97,16 +92,12 @@ final class Spool {
     return directory;
   }
 
-  private static SnapshotId id(Manifest.Part part) {
-    return new SnapshotId(part.group(), part.index(), part.term());
-  }
-
   Base base() {
     return base;
   }
 
-  SnapshotReader snapshot(Manifest.Part part) throws IOException {
-    return snapshots.open(id(part));
+  BaseFiles files() {
+    return files;
   }
 
   /** Buffers a log entry until the next {@link #write}, unless the base already contains it. */

@@ -194,7 +194,7 @@ public final class Verification {
         Replay stored = new Replay(later, next.cut(), null, progress)) {
       for (LogMark mark : replayed.cut().marks()) {
         compared++;
-        if (!digest(replayed, mark).equals(digest(stored, mark))) {
+        if (!replayed.digest(mark).equals(stored.digest(mark))) {
           add(
               "group %d: replaying the base of %s does not give the base of %s; restore from the later base on, and report this as a bug"
                   .formatted(
@@ -203,12 +203,6 @@ public final class Verification {
                       Times.shown(next.name().time())));
         }
       }
-    }
-  }
-
-  private static Digest digest(Replay replay, LogMark mark) throws IOException {
-    try (OfflineReplica replica = replay.load(mark, "replaying")) {
-      return replica.digest();
     }
   }
 

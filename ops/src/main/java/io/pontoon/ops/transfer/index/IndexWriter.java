@@ -45,12 +45,32 @@ public final class IndexWriter {
     SearchCatalog catalog = decode(encoded);
     to.select(0);
     for (IndexEntry index : catalog.indexes()) {
-      List<String> words = new ArrayList<>(index.words());
-      words.set(0, index.qualified(index.name()));
+      List<String> words = definition(index);
       create(words, index.aliases().stream().map(index::qualified).toList(), true);
     }
     catalog.lists().forEach(list -> addWords(WordListCommands.of(list)));
     catalog.settings().forEach(this::restoreOption);
+  }
+
+  /** The commands that create a catalog's indexes, aliases, synonyms and dictionaries. */
+  public static List<List<String>> commands(SearchCatalog catalog) {
+    List<List<String>> commands = new ArrayList<>();
+    for (IndexEntry index : catalog.indexes()) {
+      List<String> words = withScan(definition(index));
+      commands.add(Stream.concat(Stream.of("FT.CREATE"), words.stream()).toList());
+      for (String alias : index.aliases()) {
+        commands.add(List.of("FT.ALIASUPDATE", index.qualified(alias), words.getFirst()));
+      }
+    }
+    catalog.lists().forEach(list -> commands.addAll(WordListCommands.of(list)));
+    return commands;
+  }
+
+  /** The arguments of FT.CREATE. */
+  private static List<String> definition(IndexEntry index) {
+    List<String> words = new ArrayList<>(index.words());
+    words.set(0, index.qualified(index.name()));
+    return words;
   }
 
   private void restoreOption(String name, String value) {
@@ -104,8 +124,7 @@ public final class IndexWriter {
    */
   public static Optional<String> conflict(String encoded, Function<String, Reply> info) {
     for (IndexEntry index : decode(encoded).indexes()) {
-      List<String> words = new ArrayList<>(index.words());
-      words.set(0, index.qualified(index.name()));
+      List<String> words = definition(index);
       Optional<String> taken =
           Stream.concat(Stream.of(index.name()), index.aliases().stream())
               .map(index::qualified)

@@ -1,0 +1,150 @@
+package io.pontoon.ops.mirror.follow;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.rdb.RdbTarget;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.key.DataTypes;
+import io.pontoon.node.store.Finding;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.ops.mirror.FollowerProfile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+/** Decides from a {@link FollowerProfile} which types, commands and options may be sent. */
+@NullMarked
+final class FollowerFeatures {
+  /** The release of Redis from which Valkey descends. */
+  private static final int REDIS_OF_VALKEY = 702;
+
+  /** The release that built in the modules, and that most of their rows name as their first. */
+  private static final int WITH_MODULES = 800;
+
+  private static final int WITH_ARRAYS = 808;
+
+  private final FollowerProfile profile;
+  private final int release;
+
+  /** For each known row's ID, its options that the followers lack. */
+  private final Map<Integer, List<String>> unknownOptions = new HashMap<>();
+
+  private long skippedKeys;
+
+  FollowerFeatures(FollowerProfile profile) {
+    this.profile = profile;
+    RdbTarget server = profile.server();
+    this.release = profile.isPontoon() ? Integer.MAX_VALUE : server.isValkey() ? REDIS_OF_VALKEY : server.release();
+    CommandTable.standard().rows().forEach(this::add);
+  }
+
+  private void add(CommandSpec row) {
+    boolean isOfModule = ModuleType.ofCommandGroup(row.group()).isPresent();
+    int known = isOfModule ? Math.max(release, WITH_MODULES) : release;
+    if (!row.isInternal() && releaseOf(row.since()) <= known) {
+      unknownOptions.put(row.id(), tokensAfter(known, row.docs().arguments()).toList());
+    }
+    row.subcommands().forEach(this::add);
+  }
+
+  private static Stream<String> tokensAfter(int known, List<CommandSpec.Argument> arguments) {
+    return arguments.stream()
+        .flatMap(
+            each ->
+                releaseOf(each.since()) > known
+                    ? Stream.concat(Stream.of(each.token()), tokensAfter(-1, each.arguments()))
+                    : tokensAfter(known, each.arguments()))
+        .filter(token -> !token.isEmpty())
+        .map(token -> token.toUpperCase(Locale.ROOT));
+  }
+
+  private static int releaseOf(String version) {
+    String[] numbers = version.split("\\.", -1);
+    return numbers.length < 2 ? 0 : 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1]);
+  }
+
+  FollowerProfile profile() {
+    return profile;
+  }
+
+  long skippedKeys() {
+    return skippedKeys;
+  }
+
+  /** Whether the followers know a call. A value that is spelled like an unknown option counts as one. */
+  boolean knows(CommandSpec row, Args args) {
+    List<String> unknown = unknownOptions.get(row.id());
+    if (unknown == null) {
+      return false;
+    }
+    for (String token : unknown) {
+      for (int i = 0; i < args.count(); i++) {
+        if (args.is(i, token)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  boolean has(FollowerProfile.ServerModule module) {
+    return profile.modules().contains(module);
+  }
+
+  boolean hasTypeOf(Keyspace keyspace, long entry) {
+    return remedy(keyspace, entry) == null;
+  }
+
+  /** What the followers need to hold a value, or null if they have it. */
+  private @Nullable String remedy(Keyspace keyspace, long entry) {
+    return switch (keyspace.type(entry)) {
+      case STRING, HASH, LIST, SET, SORTED_SET, STREAM, PAGE, LAZY_FREE -> null;
+      case ARRAY -> release >= WITH_ARRAYS ? null : "use Redis 8.8 or later";
+      case VECTOR_SET -> release >= WITH_MODULES ? null : "use Redis 8.0 or later";
+      case JSON -> remedy(FollowerProfile.ServerModule.JSON);
+      case BLOOM, SKETCH -> remedy(FollowerProfile.ServerModule.BLOOM);
+      case TIME_SERIES -> remedy(FollowerProfile.ServerModule.TIMESERIES);
+      case SUGGESTIONS -> remedy(FollowerProfile.ServerModule.SEARCH);
+    };
+  }
+
+  private @Nullable String remedy(FollowerProfile.ServerModule module) {
+    return has(module)
+        ? null
+        : "load its module there and add --modules " + module.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Whether a key may be sent. If not, it is counted as skipped.
+   *
+   * @throws UncheckedIOException if the followers lack its type, and keys may not be skipped
+   */
+  boolean admits(Keyspace keyspace, long entry) {
+    String remedy = remedy(keyspace, entry);
+    if (remedy == null) {
+      return true;
+    }
+    if (profile.skipsUnsupported()) {
+      skippedKeys++;
+      return false;
+    }
+    byte[] name = ReplayedGroup.nameOf(keyspace, entry);
+    Finding key = Finding.ofKey(name, "");
+    throw new UncheckedIOException(
+        new IOException(
+            String.format(
+                Locale.ROOT,
+                "the key %s in database %d has the type %s, which %s lacks; %s, or leave such keys out with --skip-unsupported",
+                key.quotedKey(),
+                key.database(),
+                DataTypes.of(keyspace, entry).name(),
+                profile.server(),
+                remedy)));
+  }
+}

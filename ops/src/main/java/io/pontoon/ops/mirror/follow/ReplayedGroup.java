@@ -1,0 +1,149 @@
+package io.pontoon.ops.mirror.follow;
+
+import io.pontoon.common.topology.ClusterRules;
+import io.pontoon.node.migration.SlotOwnership;
+import io.pontoon.node.recover.SlotHolder;
+import io.pontoon.node.replica.OfflineReplica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.memory.Compactor;
+import io.pontoon.node.transaction.Transactions;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+/** The replica of one group, which can show its keys as a restore of the current cut has them. */
+@NullMarked
+final class ReplayedGroup implements SlotHolder, AutoCloseable {
+  /** A compaction pass must promise at least so many bytes, and an eighth of the used ones. */
+  private static final long COMPACTED_MIN = 1 << 20;
+
+  private static final long BUFFER_BYTES_MAX = 256 << 10;
+
+  private final KeyspaceStateMachine machine;
+  private final OfflineReplica replica;
+  private final GroupRecorder recorder;
+
+  /** Whether the keyspace holds changes of an open transaction that do not belong to the cut. */
+  private boolean showsUncommitted;
+
+  /** The reclaimable bytes that the last compaction has failed to free. */
+  private long stuckBytes;
+
+  ReplayedGroup(KeyspaceStateMachine machine, GroupRecorder recorder) {
+    this.machine = machine;
+    this.replica = new OfflineReplica(machine);
+    this.recorder = recorder;
+    machine.recordWith(recorder);
+  }
+
+  /** An entry's key, with its database's prefix. */
+  static byte[] nameOf(Keyspace keyspace, long entry) {
+    byte[] name = new byte[keyspace.keyLength(entry)];
+    keyspace.readKey(entry, name, 0);
+    return name;
+  }
+
+  OfflineReplica replica() {
+    return replica;
+  }
+
+  Keyspace keyspace() {
+    return machine.keyspace();
+  }
+
+  @Override
+  public SlotOwnership ownership() {
+    return replica.ownership();
+  }
+
+  @Override
+  public boolean hasKeysOf(int slot) {
+    return replica.hasKeysOf(slot);
+  }
+
+  boolean isFrozenFor(ClusterRules rules) {
+    return machine.slots().rules().isFrozenFor(rules.revision());
+  }
+
+  /** Whether the replayed log has reached the end of the writes to a slot before this move. */
+  boolean hasFrozen(int slot, long move) {
+    SlotOwnership.Outgoing leaving = ownership().outgoing().get(slot);
+    return ownership().since(slot) >= move || (leaving != null && leaving.move() >= move);
+  }
+
+  /** Executes the prepared parts of committed transactions, until {@link #leaveCut}. */
+  void enterCut(Set<Transactions.Id> committed) {
+    Transactions transactions = replica.transactions();
+    recorder.checkSent(committed);
+    if (!transactions.parts().isEmpty()) {
+      keyspace().journals().begin();
+    }
+    showsUncommitted = transactions.open() != null;
+    for (Transactions.Part part : transactions.parts()) {
+      if (part.isGranted() && committed.contains(part.id())) {
+        boolean isOpen = transactions.isOpen(part.id());
+        showsUncommitted &= !isOpen;
+        machine.rehearse(part);
+        recorder.rehearsed(part.id(), isOpen);
+      }
+    }
+    keyspace().clock(0); // Followers keep expired fields until the log removes them.
+  }
+
+  void leaveCut() {
+    keyspace().clock(machine.stamp());
+    if (keyspace().journals().isUndoable()) {
+      keyspace().journals().undo();
+    }
+  }
+
+  /** Reverts the changes of an uncommitted long script, which invalidates all entry handles. */
+  void hideUncommitted() {
+    if (showsUncommitted) {
+      showsUncommitted = false;
+      keyspace().journals().hideSuspended();
+    }
+  }
+
+  /** A key's entry at the cut, even if it has expired. It may call {@link #hideUncommitted}. */
+  long find(byte[] name) {
+    if (showsUncommitted && replica.transactions().locks().isHeld(name, 0, name.length)) {
+      hideUncommitted();
+    }
+    return keyspace().find(name, 0, name.length, Long.MIN_VALUE);
+  }
+
+  /** The value of a string key at the cut; empty if there is none. */
+  byte[] string(byte[] name) {
+    long entry = find(name);
+    if (entry == Keyspace.ABSENT) {
+      return new byte[0];
+    }
+    byte[] value = new byte[keyspace().valueLength(entry)];
+    keyspace().readValue(entry, 0, value, 0, value.length);
+    return value;
+  }
+
+  long residentBytes() {
+    return machine.usedBytes() + machine.slackBytes();
+  }
+
+  /** Frees unused memory, as a node's lane does. If {@code isUrgent}, it frees all that it can. */
+  void tidy(boolean isUrgent) {
+    machine.tidy();
+    if (machine.bufferBytes() > BUFFER_BYTES_MAX) {
+      machine.shrinkBuffers();
+    }
+    stuckBytes = Math.min(stuckBytes, machine.reclaimableBytes());
+    long gain = machine.reclaimableBytes() - stuckBytes;
+    if (gain > (isUrgent ? 0 : Math.max(COMPACTED_MIN, machine.usedBytes() / 8))) {
+      machine.compactors().forEach(Compactor::run);
+      stuckBytes = machine.reclaimableBytes();
+    }
+  }
+
+  @Override
+  public void close() {
+    recorder.close();
+    replica.close();
+  }
+}

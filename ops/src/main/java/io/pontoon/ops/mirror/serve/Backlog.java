@@ -31,7 +31,6 @@ final class Backlog {
   private final NavigableMap<Long, Slice> slices = new TreeMap<>();
   private final Deque<Segment> segments = new ArrayDeque<>();
   private String id = randomId();
-  private String previousId = "0".repeat(2 * ID_BYTES);
   private long start;
   private long end;
   private long fileBytes;
@@ -108,18 +107,12 @@ final class Backlog {
     List<Path> dropped = trim(0, end, null);
     slices.clear();
     start = end;
-    previousId = id;
     id = randomId();
     return dropped;
   }
 
   String id() {
     return id;
-  }
-
-  /** The replication ID before the last reset; zeros before the first. */
-  String previousId() {
-    return previousId;
   }
 
   long start() {

@@ -101,8 +101,7 @@ final class Info {
     Collections.addAll(
         lines,
         "master_replid:" + backlog.id(),
-        // This tells an import that a reset is not a restart, so that it may load the new dump.
-        "master_replid2:" + backlog.previousId(),
+        "master_replid2:" + "0".repeat(backlog.id().length()),
         "master_repl_offset:" + backlog.end(),
         "second_repl_offset:-1",
         "repl_backlog_active:1",

@@ -96,7 +96,7 @@ class MirrorPortTest {
     assertEquals(List.of("PING"), follower.read().texts());
     rig.state.then(sink -> sink.reset("a flush"));
     assertEquals("", follower.readToEnd());
-    assertEquals(id, rig.info("master_replid2"));
+    assertFalse(id.equals(rig.info("master_replid")));
     RespConnection again = rig.send("PSYNC", id, "15");
     assertBegins("+FULLRESYNC " + rig.info("master_replid"), again.readHead());
     MirrorRig.dump(again);

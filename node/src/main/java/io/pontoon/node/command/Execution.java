@@ -90,6 +90,10 @@ public final class Execution {
   private CallRecorder recorder;
   private Execution nested;
   private boolean isNested;
+
+  /** Null unless the command is tried as part of a transaction. */
+  private Trial trial;
+
   private Slicing slicing = Slicing.NONE;
 
   /** {@code reply}: the replica empties it between commands or batches, before it holds 1 GiB. */
@@ -523,6 +527,19 @@ public final class Execution {
   /** Counts work that neither the command's arguments nor the bytes that it touches show. */
   public void spend(long steps) {
     keyspace.effort().spend(steps);
+  }
+
+  /** Sets the trial to which the next commands belong; null ends it. */
+  public void trial(Trial current) {
+    trial = current;
+  }
+
+  /**
+   * Whether a change of the key in this argument would be undone before anything reads it. The
+   * command may then omit the change, provided that the change could not have failed.
+   */
+  public boolean isDiscarded(int key) {
+    return trial != null && settings.followsVersion10() && trial.isLastUse(args, key);
   }
 
   /** Whether the command is no write, and outside any transaction or script. */

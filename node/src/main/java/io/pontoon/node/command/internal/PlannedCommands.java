@@ -12,6 +12,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Trial;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.RecentExpiries;
@@ -178,7 +179,9 @@ public final class PlannedCommands {
   private boolean tryAll(Execution x, int begin) {
     x.keyspace.journals().begin();
     x.changes.beginTrial();
+    x.nested().trial(new Trial(compound, x.args));
     boolean hold = runAll(x, begin);
+    x.nested().trial(null);
     x.keyspace.journals().undo();
     return hold;
   }

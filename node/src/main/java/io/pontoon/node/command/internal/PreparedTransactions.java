@@ -14,6 +14,7 @@ import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.LargeCommand;
+import io.pontoon.node.command.Trial;
 import io.pontoon.node.command.key.DatabaseCommands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
@@ -247,7 +248,9 @@ public final class PreparedTransactions {
     x.keyspace.journals().begin();
     x.changes.beginTrial();
     x.events.invalidateInTrial(true);
+    x.nested().trial(new Trial(compound, x.args));
     String error = runAll(x, id);
+    x.nested().trial(null);
     x.events.invalidateInTrial(false);
     x.keyspace.journals().undo();
     return error;

@@ -136,12 +136,16 @@ final class ManySamples {
       try {
         double value = words.value(i * step + 2);
         long time = SeriesWrites.time(x, words, i * step + 1);
-        if (series == null || batch == null) {
+        if (series == null) {
           series = SeriesWrites.open(x, entry);
           chain.rules = Compaction.ifAny(series);
-          batch = new SeriesBatch(x, series, chain.rules);
         }
-        isStored[i] = batch.put(time, value, policy(i, series));
+        if (chain.count == 1 && SeriesWrites.mayOmit(x, i * step, series, chain.rules, time)) {
+          isStored[i] = SeriesWrites.accepts(series, time, value, policy(i, series));
+        } else {
+          batch = batch == null ? new SeriesBatch(x, series, chain.rules) : batch;
+          isStored[i] = batch.put(time, value, policy(i, series));
+        }
         replies[i] = isStored[i] ? time : series.lastTime();
       } catch (SeriesException refused) {
         errors[i] = refused.reply();

@@ -52,6 +52,9 @@ final class Series {
   /** The most buffered blocks. Decoded, they take 32 MiB and hold more than a million samples. */
   private static final int BUFFERED_MAX = 4096;
 
+  /** An upper bound on the size of an encoded sample. */
+  private static final int SAMPLE_BYTES_MAX = 32;
+
   private static final int STEPS_OF_DECODING = 2;
   private static final int STEPS_OF_ENCODING = 6;
   private static final String MALFORMED = "a block is malformed";
@@ -172,6 +175,13 @@ final class Series {
 
   boolean isNewest(long time) {
     return count == 0 || time > lastTime;
+  }
+
+  /** Whether a sample at this time only extends the tail, and so touches no page. */
+  boolean extendsTail(long time) {
+    return isNewest(time)
+        && tailCount < blockSamples()
+        && cell.tailLength() + SAMPLE_BYTES_MAX < blockBytes();
   }
 
   boolean isImporting() {

@@ -160,7 +160,11 @@ final class SeriesWrites {
 
   /** The internal command {@code series_relink key links event}. */
   static void relink(Execution x) {
-    SeriesCall.existing(x).cell.links(Links.decode(x.args.bytes(1)));
+    SeriesCell cell = SeriesCall.existing(x).cell;
+    Links links = Links.decode(x.args.bytes(1));
+    if (!x.isDiscarded(0)) {
+      cell.links(links);
+    }
     x.changes.changed(0);
     KeyspaceEvents.ofInternalWrite(x, x.args.text(2), x.args.length(2) == 0 ? 0 : 1);
     x.reply.ok();
@@ -173,6 +177,10 @@ final class SeriesWrites {
       return;
     }
     Compaction rules = rules(x, series, time);
+    if (mayOmit(x, key, series, rules, time)) {
+      reply(x, key, rules, time);
+      return;
+    }
     boolean isNewest = series.isNewest(time);
     if (time < series.lastTime()) {
       SeriesCall.afford(x, series.rewriteCost());
@@ -190,6 +198,17 @@ final class SeriesWrites {
     finish(x, key, series, rules, time);
   }
 
+  /**
+   * Whether a trial need not store this sample, because storing it can neither fail nor change any
+   * reply.
+   */
+  static boolean mayOmit(
+      Execution x, int key, Series series, @Nullable Compaction rules, long time) {
+    return series.extendsTail(time)
+        && x.isDiscarded(key)
+        && (rules == null || rules.staysOpen(time));
+  }
+
   /** Throws for a sample outside the retention, and returns false for one that IGNORE drops. */
   static boolean accepts(Series series, long time, double value, DuplicatePolicy policy) {
     if (time < series.retainedFrom()) {
@@ -201,10 +220,16 @@ final class SeriesWrites {
   private static void finish(
       Execution x, int key, Series series, @Nullable Compaction rules, long reply) {
     series.save();
+    if (rules != null) {
+      rules.save();
+    }
+    reply(x, key, rules, reply);
+  }
+
+  private static void reply(Execution x, int key, @Nullable Compaction rules, long reply) {
     if (rules == null) {
       x.reply.integer(reply);
     } else {
-      rules.save();
       rules.reply(x, () -> x.reply.integer(reply));
     }
     x.changes.changed(key);

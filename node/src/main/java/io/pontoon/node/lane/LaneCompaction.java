@@ -65,6 +65,7 @@ final class LaneCompaction {
   private ResidentMemory.Use reported = ResidentMemory.Use.NONE;
   private long indexSlack;
   private long indexReclaimable;
+  private long measuredReviews;
   private boolean isRunning;
   private boolean hasBegunNext;
   private boolean isPurging;
@@ -106,7 +107,9 @@ final class LaneCompaction {
 
   void tick() {
     isPaused &= lane.now() - calmAt < PATIENCE_NANOS;
-    measureIndexes();
+    if (indexes.reviews() != measuredReviews) {
+      measureIndexes(); // Idle indexes cost a tick nothing, however many there are.
+    }
     report();
     if (!isPaused && node.pressure() == Pressure.NONE) {
       calmAt = lane.now();
@@ -130,6 +133,7 @@ final class LaneCompaction {
   }
 
   private void measureIndexes() {
+    measuredReviews = indexes.reviews();
     indexSlack = 0;
     indexReclaimable = 0;
     for (Compactor compactor : indexes.compactors()) {

@@ -125,11 +125,8 @@ final class GroupRouting implements Routing {
 
   @Override
   public void startBlock(Request block, boolean isWatchSpread) {
-    String redirect =
-        redirects == null || isWatchSpread || !new BlockContents(compound, block.args()).isPlain()
-            ? null
-            : redirects.of(block, routes());
-    if (redirect != null) {
+    String redirect = redirects == null || isWatchSpread ? null : redirects.of(block, routes());
+    if (redirect != null && new BlockContents(compound, block.args()).isPlain()) {
       block.fail(redirect);
     } else {
       start(block, isWatchSpread ? Origin.SPREAD_WATCH : KeyStep.originOf(block));

@@ -59,6 +59,7 @@ public final class LaneIndexes {
   private boolean isFull;
   private boolean isFarOver;
   private int firstKind;
+  private long reviews;
 
   /** {@code files} is null for a lane without a disk. */
   public LaneIndexes(SearchUsage usage, @Nullable GraphFiles files) {
@@ -112,6 +113,7 @@ public final class LaneIndexes {
     closing.forEach(SearchIndex::close);
     closing.clear();
     report();
+    reviews++;
   }
 
   void activate(LiveIndex index) {
@@ -205,6 +207,7 @@ public final class LaneIndexes {
     active.removeIf(index -> index.isSettled() && index.pendingBytes() == 0);
     report();
     isTouched = false;
+    reviews++;
     return hasWork;
   }
 
@@ -269,6 +272,11 @@ public final class LaneIndexes {
         index.graphs().tick(now, index.groups().getFirst());
       }
     }
+  }
+
+  /** A number that changes after the memory of an index may have changed. */
+  public long reviews() {
+    return reviews;
   }
 
   /** One compactor for each index that is in use. */

@@ -19,6 +19,9 @@ public interface Calls {
    */
   void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then);
 
+  /** Announces a read that will probably follow, so that it can share a round trip. */
+  default void expect(CommandSpec spec, Args args) {}
+
   /** Whether the user may read and write a key. {@code key} has no database prefix. */
   default boolean mayUpdate(String key) {
     return true;

@@ -8,7 +8,8 @@
  * and all of them commit as one transaction.
  *
  * <p>A read is first tried without a plan and without locks: its calls are plain reads, which count
- * if none of their keys has changed meanwhile.
+ * if none of their keys has changed meanwhile. The refusal of a read carries its key's links, so it
+ * serves as the first of those calls.
  *
  * <p>A data type supports links with the trait {@code follows_links} on its rows, a procedure in
  * {@link io.pontoon.common.link.LinkedCommands}, and the methods for links of its {@code DataType}.

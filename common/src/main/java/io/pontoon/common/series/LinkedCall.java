@@ -85,8 +85,29 @@ public final class LinkedCall {
     } else if (spec.isWrite()) {
       calls.call(spec, args, true, this::compact);
     } else {
-      call("series_links", this::read, args.bytes(0));
+      call("series_links", reply -> read(linksOrNone(reply)), args.bytes(0));
     }
+  }
+
+  /** Continues a read that a group has refused with these links; needs cluster version 10. */
+  public void resume(byte[] links) {
+    Links own = Links.decode(links);
+    byte[] key = args.bytes(0);
+    byte[] source = own.source == null ? null : SeriesNames.resolve(key, own.source);
+    if (source == null || !spec.name().equals("ts.get") || !SeriesNames.mayLink(key, source)) {
+      read(own);
+      return;
+    }
+    // An open bucket is the whole reply, so the source's group can give it.
+    Consumer<byte[]> then =
+        reply -> {
+          if (reply[0] == '*') {
+            done.accept(reply);
+          } else {
+            readWith(new Links());
+          }
+        };
+    call("series_latest", then, source, key);
   }
 
   private void renameIfRefused(byte[] reply) {
@@ -101,8 +122,7 @@ public final class LinkedCall {
    * Continues a read command once the links of its series have arrived. If the series does not
    * exist, the command is executed anyway, so that it replies with its own error for a missing key.
    */
-  private void read(byte[] ownLinks) {
-    Links own = ReplyScan.isError(ownLinks, 0) ? new Links() : decode(ownLinks);
+  private void read(Links own) {
     if (isInfo(spec) && !own.names().isEmpty()) {
       confirmAll(args.bytes(0), own, this::readWith);
     } else if (own.source != null) {
@@ -186,6 +206,7 @@ public final class LinkedCall {
     } else if (!SeriesNames.mayLink(source, destination)) {
       fail("ERR TSDB: the source key and destination key should be in the same keyspace");
     } else {
+      calls.expect(CommandTable.standard().internal("series_links"), Args.of(List.of(destination)));
       validLinks(source, from -> validLinks(destination, to -> link(rule, from, to)));
     }
   }
@@ -294,10 +315,7 @@ public final class LinkedCall {
   private void linksOfPartner(byte[] key, String name, Consumer<Links> then) {
     byte[] partner = SeriesNames.resolve(key, name);
     boolean mayLink = SeriesNames.mayLink(key, partner);
-    call(
-        "series_links",
-        reply -> then.accept(mayLink && !ReplyScan.isError(reply, 0) ? decode(reply) : new Links()),
-        partner);
+    call("series_links", reply -> then.accept(mayLink ? linksOrNone(reply) : new Links()), partner);
   }
 
   /** Like {@link #links}, but omits each link whose other series does not link back. */
@@ -363,6 +381,10 @@ public final class LinkedCall {
       }
     }
     then.run();
+  }
+
+  private static Links linksOrNone(byte[] reply) {
+    return ReplyScan.isError(reply, 0) ? new Links() : decode(reply);
   }
 
   private static Links decode(byte[] reply) {

@@ -244,6 +244,9 @@ public final class ClusterVersion {
   /** From here on a reservation names its commands that may reach linked keys. */
   public static final int RESERVED_LINKS = 10;
 
+  /** From here on a group that refuses a read for its linked keys names these keys. */
+  public static final int REFUSED_WITH_LINKS = 10;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -177,6 +177,7 @@ final class RandomTraffic {
     }
     return switch (row.name()) {
       case "series_add" -> of(row, key, random.nextInt(50), 1, random.nextInt(7));
+      case "series_latest" -> of(row, key, "to");
       case "series_links" -> of(row, key);
       case "series_relink" -> of(row, key, links.encode(), "");
       case "series_read" -> of(row, key, "LATEST", "ts.get", links.encode());

@@ -4,6 +4,7 @@ import io.pontoon.common.command.Calls;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.link.LinkedCommands;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -14,6 +15,7 @@ import io.pontoon.router.request.Request;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the reads of one {@link ReadRun} that need linked keys, without locks. Each is executed
@@ -41,11 +43,20 @@ final class LinkedReads {
     return link == null ? 0 : link.knownIndex();
   }
 
-  /** {@code sink} gets the reply, or {@link ReplySink#onMoved} if a key has changed or moved. */
-  void run(Request request, ReplySink sink) {
+  /**
+   * {@code sink} gets the reply, or {@link ReplySink#onMoved} if a key has changed or moved.
+   *
+   * @param links those that the group's refusal has carried; null if there are none, or if the key
+   *     may have changed since the run was sent
+   */
+  void run(Request request, byte @Nullable [] links, ReplySink sink) {
     Calls calls = (spec, args, _, then) -> call(request, spec, args, new Marked(then, sink));
-    LinkedCommands.run(
-        calls, request.spec(), request.args(), true, reply -> sink.onReply(reply, 0, reply.length));
+    Consumer<byte[]> done = reply -> sink.onReply(reply, 0, reply.length);
+    if (links != null && routes.map().effectiveVersion() >= ClusterVersion.REFUSED_WITH_LINKS) {
+      LinkedCommands.resume(calls, request.spec(), request.args(), links, done);
+    } else {
+      LinkedCommands.run(calls, request.spec(), request.args(), true, done);
+    }
   }
 
   private void call(Request request, CommandSpec spec, Args args, ReplySink sink) {

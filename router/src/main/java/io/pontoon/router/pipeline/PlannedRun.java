@@ -27,16 +27,20 @@ record PlannedRun(List<Command> commands) implements ReplySink {
       return new PlannedTransaction(
           first.session(), first.spec(), first.args(), only, first.sink());
     }
-    Procedure all = new Sequence(calls.stream().map(PlannedRun::procedure).toList());
     PlannedTransaction transaction =
         new PlannedTransaction(
             first.session(),
             first.spec(),
             first.args(),
-            CombinedCommands.of(new KnownCommands(calls, all)),
+            CombinedCommands.of(calls, PlannedRun::inOrder),
             new PlannedRun(commands));
     transaction.standFor(commands.stream().map(Command::sink).toList());
     return transaction;
+  }
+
+  private static KnownCommands inOrder(List<KnownCommands.Command> calls) {
+    return new KnownCommands(
+        calls, new Sequence(calls.stream().map(PlannedRun::procedure).toList()));
   }
 
   private static KnownCommands.Command call(Command command) {

@@ -125,14 +125,15 @@ final class ReadRun {
 
   private void arrived(Read read, State state, byte[] from, int offset, int length) {
     if (!read.step.mayReach()
-        || !(Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys)) {
+        || !(Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys refusal)) {
       completed(read, state, from, offset, length);
     } else if (linked == null || read.place >= valid) {
       completed(read, State.UNRESOLVED, NONE, 0, 0);
     } else {
       read.isLinked = true;
       read.moment = 0;
-      linked.run(read.step.request, new Resolved(read));
+      byte[] links = state == State.UNCHANGED ? refusal.links() : null;
+      linked.run(read.step.request, links, new Resolved(read));
     }
   }
 

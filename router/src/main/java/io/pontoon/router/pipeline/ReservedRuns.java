@@ -204,12 +204,20 @@ final class ReservedRuns {
     if (compound.is(spec)) {
       boolean areKnown = true;
       for (int i = compound.firstCommand(args); i < args.count(); i++) {
-        areKnown &= addCommands(group, compound.command(args, i), CompoundCommand.held(args, i));
+        CommandSpec held = compound.command(args, i);
+        areKnown &=
+            compound.is(held) || LinkedCommands.mayReach(held)
+                ? addCommands(group, held, CompoundCommand.held(args, i))
+                : namesItsKeys(held);
       }
       return areKnown;
     } else if (LinkedCommands.mayReach(spec, args)) {
       round.add(group, spec, args);
     }
+    return namesItsKeys(spec);
+  }
+
+  private static boolean namesItsKeys(CommandSpec spec) {
     return spec.has(Trait.NAMED_KEYS) || !spec.hasKeys();
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.router.request;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyReach;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.Failure;
@@ -109,7 +110,9 @@ public final class CachedReads {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       ReplySource replySource = client.clusterClient().replySource();
-      if (replySource.isNow() && replySource.isKnownCurrent()) {
+      if (replySource.isNow()
+          && replySource.isKnownCurrent()
+          && Signal.of(from, offset, length) == null) {
         long asOf = replySource.currentAsOf();
         near.keep(command, resp3, key, 0, key.length, from, offset, length, sentAt, asOf);
       }

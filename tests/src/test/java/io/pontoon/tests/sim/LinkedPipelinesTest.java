@@ -16,6 +16,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -200,19 +201,77 @@ final class LinkedPipelinesTest extends Scenario {
     check("TS.GET sums", "[:0, +2000]");
   }
 
+  /** Sends commands as one pipeline, and returns all their replies. */
+  private List<String> replies(String line) {
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    List<Supplier<String>> replies = send(client, router(2), line);
+    await("the last reply", () -> replies.getLast().get() != null);
+    return replies.stream().map(Supplier::get).toList();
+  }
+
+  @Test
+  void theOpenBucketIsReadInTwoRoundTrips() {
+    start(1, 1, config -> config);
+    pipeline("TS.CREATE raw#; TS.CREATE sums#; TS.CREATERULE raw# sums# AGGREGATION sum 10");
+    check("TS.ADD sums0 1 5; TS.GET sums0 LATEST", "[:1, +5]"); // no bucket is open yet
+    pipeline("TS.ADD raw# 11 7");
+    pipeline("TS.GET sums# LATEST"); // the router learns the group's log index
+    lag(router(2), leader(1), 20 * MILLI);
+    Cost plain = pipeline("TS.GET raw# LATEST");
+    Cost linked = pipeline("TS.GET sums# LATEST");
+    assertEquals("[:10, +7]", linked.last());
+    assertTrue(linked.nanos() < 2.5 * plain.nanos(), linked + " against " + plain);
+    check("DEL raw0; TS.GET sums0 LATEST", "[:1, +5]");
+  }
+
+  /** A trial omits a sample only if no later command of the transaction could notice. */
+  @Test
+  void samplesOfATransactionSeeEachOther() {
+    start(1);
+    String a = key(1);
+    String b = key(2);
+    check("TS.CREATE " + a + "; TS.CREATE " + b + " DUPLICATE_POLICY LAST IGNORE 5 5", "+OK");
+    String both = "TS.MADD " + a + " # 1 " + b + " # 1";
+    List<String> replies =
+        replies(
+            String.join(
+                "; ", both.replace("#", "1"), both.replace("#", "1"), both.replace("#", "3")));
+    assertEquals("[:1, :1]", replies.get(0));
+    assertTrue(replies.get(1).matches("\\[-ERR .*, :1]"), replies.get(1));
+    assertEquals("[:3, :1]", replies.get(2));
+    check(
+        "MULTI; TS.ADD " + a + " 9 2; TS.GET " + a + "; TS.ADD " + b + " 9 2; EXEC",
+        "[:9, [:9, +2], :9]");
+    check("TS.RANGE " + a + " - +", "[[:1, +1], [:3, +1], [:9, +2]]");
+    check("TS.RANGE " + b + " - +", "[[:1, +1], [:9, +2]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EXPIRE raw 3600, :1, :1", "INCR n, :1, :20", "TS.GET sums, '[:0, +1]', '[:0, +20]'"})
+  void commandsBetweenLateSamplesKeepTheirReplies(String other, String first, String last) {
+    start(1);
+    check("TS.CREATE raw; TS.CREATE sums; TS.CREATERULE raw sums AGGREGATION sum 100", "+OK");
+    check("TS.ADD raw 100 1", ":100");
+    List<String> replies =
+        replies(
+            IntStream.range(0, 20)
+                .mapToObj(i -> "TS.ADD raw " + i + " 1; " + other)
+                .collect(Collectors.joining("; ")));
+    assertEquals(List.of(":0", first, ":1"), replies.subList(0, 3));
+    assertEquals(List.of(":19", last), replies.subList(38, 40));
+    check("TS.GET sums", "[:0, +20]");
+  }
+
   @Test
   void eachCommandOfAPlannedRunHasItsOwnError() {
     start(1);
     check("TS.CREATE raw; TS.CREATE sums; TS.CREATERULE raw sums AGGREGATION sum 10", "+OK");
-    SimClient client = client();
-    client.depth(Integer.MAX_VALUE);
-    List<Supplier<String>> replies =
-        send(
-            client, router(1), "TS.ADD raw 1 1; INCR raw; TS.ADD raw 1 1; TS.ADD raw 11 1; INCR n");
-    await("the last reply", () -> replies.getLast().get() != null);
+    List<String> replies =
+        replies("TS.ADD raw 1 1; INCR raw; TS.ADD raw 1 1; TS.ADD raw 11 1; INCR n");
     assertEquals(
         List.of(":1", "-W", "-E", ":1", ":1"),
-        replies.stream().map(reply -> reply.get().substring(0, 2)).toList());
+        replies.stream().map(reply -> reply.substring(0, 2)).toList());
     assertEquals("[:0, +1]", call("TS.GET sums"));
   }
 }

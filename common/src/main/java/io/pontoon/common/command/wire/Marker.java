@@ -27,6 +27,7 @@ enum Marker {
   PUBLISHES(17, 4, in -> new Signal.Publishes(in.getInt())),
   NOT_TRIED(24, 0, _ -> new Signal.NotTried()),
   CHANGED(25, 0, _ -> new Signal.Changed()),
+  LINKS(26, 0, in -> new Signal.NeedsOtherKeys(take(in, in.remaining()))),
   IN_PIECES(29, 14, Marker::readInPieces);
 
   /**

@@ -77,8 +77,12 @@ public sealed interface Signal
   /**
    * The command was not executed, because it reaches keys that it does not name and that its group
    * may not hold. The router plans it as a transaction.
+   *
+   * @param links the links of a read's key, which save the router a round trip; null for other
+   *     commands, and before cluster version 10
    */
-  record NeedsOtherKeys() implements Signal {
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record NeedsOtherKeys(byte @Nullable [] links) implements Signal {
     /**
      * The error's text. It is replicated, so its wording must not change. A client sees it only if
      * one MULTI block both restores a series with compaction rules from a backup and renames it.
@@ -86,9 +90,15 @@ public sealed interface Signal
     public static final String ERROR =
         "ERR TSDB: the key has compaction rules; send the command outside MULTI and CLIENT SESSION";
 
+    public NeedsOtherKeys() {
+      this(null);
+    }
+
     @Override
     public byte[] reply() {
-      return Marker.error(ERROR);
+      return links == null
+          ? Marker.error(ERROR)
+          : Marker.LINKS.begin(links.length).put(links).array();
     }
   }
 

@@ -48,6 +48,7 @@ class SignalTest {
           marker("11 00000020", new Signal.Publishes(32)),
           marker("18", new Signal.NotTried()),
           marker("19", new Signal.Changed()),
+          marker("1a 6162", new Signal.NeedsOtherKeys(ascii("ab"))),
           marker(
               "1d 0000000000000005 01000000 01 00", new Signal.InPieces(5, 1 << 24, true, false)),
           error(

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.series;
 
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.series.DuplicatePolicy;
@@ -68,13 +69,39 @@ final class SeriesReads {
     command.accept(new SeriesReads(x, SeriesCall.held(x, 1, 1), links));
   }
 
+  /**
+   * The internal command {@code series_latest source destination}. It replies as TS.GET LATEST of
+   * the destination does, or with nil if the source has no open bucket for that series.
+   */
+  static void openBucket(Execution x) {
+    Sample latest = latest(SeriesCall.existing(x).cell.links(), x.args.bytes(1));
+    if (latest == null) {
+      x.reply.nil();
+    } else {
+      SeriesCall.row(x, latest.time(), latest.value());
+    }
+  }
+
+  /** Returns the refusal of a read that needs other series, with its links if possible. */
+  private SeriesException needsLinks() {
+    if (!x.isReadOnItsOwn() || !x.settings().followsVersion10()) {
+      return SeriesCall.followsLinks();
+    }
+    reply.raw(new Signal.NeedsOtherKeys(series.cell.links().encode()).reply());
+    return new SeriesException(""); // The reply has been written.
+  }
+
+  private static @Nullable Sample latest(Links ofSource, byte[] destination) {
+    return ofSource.rule(SeriesNames.relative(destination)).map(Rule::latest).orElse(null);
+  }
+
   private @Nullable Sample latest() {
     if (words.find("LATEST") < 0 || series.cell.links().source == null) {
       return null;
     } else if (resolved == null) {
-      throw SeriesCall.followsLinks();
+      throw needsLinks();
     }
-    return resolved.rule(SeriesNames.relative(series.cell.key())).map(Rule::latest).orElse(null);
+    return latest(resolved, series.cell.key());
   }
 
   private void get() {
@@ -104,7 +131,7 @@ final class SeriesReads {
     if (words.count() > 2) {
       throw words.wrongArity();
     } else if (resolved == null && series.cell.hasLinks()) {
-      throw SeriesCall.followsLinks();
+      throw needsLinks();
     }
     SeriesOptions options = series.options;
     Sample first = series.nearest(0, false, _ -> true);

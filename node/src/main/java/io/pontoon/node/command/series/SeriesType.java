@@ -77,6 +77,7 @@ public final class SeriesType implements ModuleDataType {
     binder.bind(SampleRun.ROW, internal(ManySamples::addRun));
     binder.bind(table.internal("series_compact"), internal(Compaction::apply));
     binder.bind(table.internal("series_read"), internal(SeriesReads::withLinks));
+    binder.bind(table.internal("series_latest"), internal(SeriesReads::openBucket));
     binder.bind(table.internal("series_query"), internal(LabelSearch::run));
   }
 

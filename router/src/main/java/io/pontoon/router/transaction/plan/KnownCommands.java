@@ -65,6 +65,11 @@ public record KnownCommands(List<Command> commands, Procedure procedure) impleme
     }
 
     @Override
+    public void expect(CommandSpec spec, Args args) {
+      prefetch.add(spec, flags, args, true);
+    }
+
+    @Override
     public boolean mayUpdate(String key) {
       return planner.mayUpdate(key);
     }

@@ -75,6 +75,10 @@ public final class Planner {
     return routes.map().effectiveVersion();
   }
 
+  boolean hasKeyspaceEvents() {
+    return routes.hasKeyspaceEvents();
+  }
+
   public RedisVersion redisVersion() {
     return RedisVersion.of(routes.map().settings());
   }

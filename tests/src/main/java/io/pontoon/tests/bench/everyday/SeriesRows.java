@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.NullMarked;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.timeseries.TSAlterParams;
@@ -150,16 +151,50 @@ final class SeriesRows {
         Row.of(
             "ts-backfill",
             late.formatted(samples) + "; without rules",
-            backfill(samples, true),
-            backfill(samples, false)),
-        Row.linear("ts-backfill-linear", late, samples, count -> backfill(count, true)));
+            backfill(samples, true, SeriesRows::addByHour),
+            backfill(samples, false, SeriesRows::addByHour)),
+        linearBackfill("ts-backfill-linear", late, samples, SeriesRows::addByHour),
+        linearBackfill(
+            "ts-backfill-adds",
+            late + ", as pipelined TS.ADDs",
+            samples,
+            (client, count) -> client.pipelined(count, SeriesRows::addLate)),
+        linearBackfill(
+            "ts-backfill-expire",
+            late + ", as pipelined TS.ADDs with EXPIRE",
+            samples,
+            (client, count) ->
+                client.pipelined(
+                    count,
+                    (to, i) -> {
+                      addLate(to, i);
+                      to.expire("sensor", 3_600);
+                    })));
   }
 
-  /**
-   * Adds old samples to a series that already has a sample from a later day. Each TS.MADD carries
-   * one hour of samples.
-   */
-  private static Side backfill(int samples, boolean hasRules) {
+  private static Row linearBackfill(
+      String name, String description, int samples, ObjIntConsumer<Client> add) {
+    return Row.linear(name, description, samples, count -> backfill(count, true, add));
+  }
+
+  private static void addLate(Pipeline to, int second) {
+    to.tsAdd("sensor", second * SECOND, VALUE);
+  }
+
+  /** Sends one TS.MADD for each hour of samples. */
+  private static void addByHour(Client client, int samples) {
+    client.oneByOne(
+        Math.ceilDiv(samples, SAMPLES_PER_HOUR),
+        (to, hour) ->
+            addAll(
+                to,
+                Math.min(SAMPLES_PER_HOUR, samples - hour * SAMPLES_PER_HOUR),
+                _ -> "sensor",
+                i -> hour * HOUR + i * SECOND));
+  }
+
+  /** Adds old samples to a series that already has a sample from a later day. */
+  private static Side backfill(int samples, boolean hasRules, ObjIntConsumer<Client> add) {
     Consumer<Pipeline> create =
         to -> {
           List.of("sensor", "hourly", "daily").forEach(to::tsCreate);
@@ -174,15 +209,7 @@ final class SeriesRows {
           client.flush();
           client.call(create);
         },
-        client ->
-            client.oneByOne(
-                Math.ceilDiv(samples, SAMPLES_PER_HOUR),
-                (to, hour) ->
-                    addAll(
-                        to,
-                        Math.min(SAMPLES_PER_HOUR, samples - hour * SAMPLES_PER_HOUR),
-                        _ -> "sensor",
-                        i -> hour * HOUR + i * SECOND)));
+        client -> add.accept(client, samples));
   }
 
   /**

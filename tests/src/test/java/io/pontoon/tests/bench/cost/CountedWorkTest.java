@@ -51,7 +51,8 @@ final class CountedWorkTest {
           internal(
               "it reads and writes samples with the counted code of TS commands; a cluster runs its"
                   + " cases",
-              "series_add series_links series_relink series_compact series_read series_query"),
+              "series_add series_links series_relink series_compact series_read series_query"
+                  + " series_latest"),
           internal(
               "it merges with the counted code of the sketches, in slices that a router bounds",
               "merge_read merge_store"),

@@ -52,6 +52,8 @@ public final class AuthConfig {
 
   /** Whether a value that is empty by mistake would leave a port open. */
   static boolean isPassword(Setting<?> setting) {
-    return REQUIREPASS.equals(setting) || MirrorConfig.REQUIREPASS.equals(setting) || SentinelConfig.PASSWORD.equals(setting);
+    return REQUIREPASS.equals(setting)
+        || MirrorConfig.REQUIREPASS.equals(setting)
+        || SentinelConfig.PASSWORD.equals(setting);
   }
 }

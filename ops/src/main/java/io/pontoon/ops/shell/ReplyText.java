@@ -93,7 +93,9 @@ final class ReplyText {
       case '+' -> escape(reply.utf8(), false);
       default ->
           '"'
-              + utf8(reply).map(text -> escape(text, true)).orElseGet(() -> Words.escaped(reply.text()))
+              + utf8(reply)
+                  .map(text -> escape(text, true))
+                  .orElseGet(() -> Words.escaped(reply.text()))
               + '"';
     };
   }

@@ -150,7 +150,8 @@ class DocsTest {
   @Test
   void settingsAndMetricsAreThoseOfTheTables() {
     String all =
-        SettingReference.markdown(NodeConfig.SCHEMA, RouterConfig.SCHEMA, ArchiveConfig.SCHEMA, MirrorConfig.SCHEMA);
+        SettingReference.markdown(
+            NodeConfig.SCHEMA, RouterConfig.SCHEMA, ArchiveConfig.SCHEMA, MirrorConfig.SCHEMA);
     List<String> sections = List.of(all.split("\n(?=## )"));
     String ofNode = sections.get(0) + sections.get(1);
     String ofRouter = sections.get(0) + sections.get(2);
@@ -212,7 +213,7 @@ class DocsTest {
                 : NodeConfig.SCHEMA.find(setting) != null
                     || RouterConfig.SCHEMA.find(setting) != null
                     || ArchiveConfig.SCHEMA.find(setting) != null
- || MirrorConfig.SCHEMA.find(setting) != null;
+                    || MirrorConfig.SCHEMA.find(setting) != null;
         if (!known) {
           unknown.add(name + ": " + found.group());
         }

@@ -1,5 +1,7 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.pontoon.ops.mirror.BatchSink;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,7 +15,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /**
  * Writes each batch as one transaction to a backlog file, and hands it to the followers when it is

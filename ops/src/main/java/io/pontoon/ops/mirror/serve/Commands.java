@@ -122,7 +122,8 @@ final class Commands {
 
   private static void ping(Args args, Connection client) {
     client.send(
-        Connection.reply(args.count() == 0 ? to -> to.simple("PONG") : to -> to.bulk(args.bytes(0))));
+        Connection.reply(
+            args.count() == 0 ? to -> to.simple("PONG") : to -> to.bulk(args.bytes(0))));
   }
 
   private static void replconf(Args args, Connection client) {

@@ -76,7 +76,8 @@ final class DumpWriter {
     boolean isComplete = false;
     try (file) {
       RdbWriter to =
-          new RdbWriter((from, at, count) -> append(file, ByteBuffer.wrap(from, at, count)), server);
+          new RdbWriter(
+              (from, at, count) -> append(file, ByteBuffer.wrap(from, at, count)), server);
       content.write(to);
       to.end();
       file.flush();

@@ -1,12 +1,13 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.pontoon.common.env.ErrorText;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /**
  * Sends a dump and the stream to one follower. One chunk is in flight at a time, so a slow follower

@@ -60,7 +60,9 @@ final class Followers {
     if (resumes) {
       status.partialSyncs.inc();
       client.note(
-          "resumes at offset " + offset + (backlog.isInsideBatch(offset) ? ", inside a batch" : ""));
+          "resumes at offset "
+              + offset
+              + (backlog.isInsideBatch(offset) ? ", inside a batch" : ""));
       feed.resume(offset);
     } else {
       client.note("needs a dump" + whyNotPartial(history, offset));

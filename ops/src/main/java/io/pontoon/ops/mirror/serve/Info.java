@@ -1,5 +1,7 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.resp.Args;
@@ -15,7 +17,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The replies to {@code INFO} and {@code ROLE}. Owned by the event loop. */
 @NullMarked
@@ -77,7 +78,9 @@ final class Info {
     if (server.equals(RdbTarget.DEFAULT)) {
       return "8.8.0";
     }
-    return server.isValkey() ? "7.2.4" : server.release() / 100 + "." + server.release() % 100 + ".0";
+    return server.isValkey()
+        ? "7.2.4"
+        : server.release() / 100 + "." + server.release() % 100 + ".0";
   }
 
   private List<String> replication() {

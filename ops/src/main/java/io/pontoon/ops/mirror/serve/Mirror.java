@@ -122,7 +122,8 @@ public final class Mirror implements Components.Part {
     readers = password != null && guardsMetrics ? password : MetricsServer.Readers.ANYBODY;
     status = new MirrorStatus(metrics, clock, options.memoryLimit);
     replay = new ReplayThread(status, clock);
-    followers = new Followers(loops.next(), status, replay, new DumpWriter(directory, options.server));
+    followers =
+        new Followers(loops.next(), status, replay, new DumpWriter(directory, options.server));
     Info info = new Info(followers, status, options.server);
     port =
         new Port(

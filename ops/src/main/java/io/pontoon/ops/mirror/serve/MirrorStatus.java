@@ -60,7 +60,8 @@ final class MirrorStatus {
     metrics.gauge(MetricName.MIRROR_BACKLOG, () -> backlogBytes);
     metrics.gauge(MetricName.MIRROR_FOLLOWERS, () -> followers);
     metrics.gauge(MetricName.MIRROR_FOLLOWER_LAG, () -> followerLagBytes);
-    metrics.table(sink -> lagSeconds().ifPresent(lag -> sink.gauge(MetricName.MIRROR_LAG, "", lag)));
+    metrics.table(
+        sink -> lagSeconds().ifPresent(lag -> sink.gauge(MetricName.MIRROR_LAG, "", lag)));
   }
 
   void progress(String text) {
@@ -81,6 +82,8 @@ final class MirrorStatus {
     if (isStopping) {
       return "the mirror is stopping";
     }
-    return state.ready() ? null : "the mirror is loading: " + (problem == null ? progress : problem);
+    return state.ready()
+        ? null
+        : "the mirror is loading: " + (problem == null ? progress : problem);
   }
 }

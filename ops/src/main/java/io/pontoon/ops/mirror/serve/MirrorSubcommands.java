@@ -1,5 +1,7 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.ops.mirror.MirrorState;
@@ -12,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** The subcommands of {@code MIRROR}. Each runs on the replay thread, while it is at a cut. */
 @NullMarked

@@ -1,5 +1,8 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.acl.User;
 import io.pontoon.common.env.Clock;
@@ -9,8 +12,6 @@ import io.pontoon.router.auth.Passwords;
 import java.security.MessageDigest;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The password of the mirror's only user, {@code default}. Thread-safe. */
 @NullMarked
@@ -45,7 +46,8 @@ final class Password implements MetricsServer.Readers {
       return false;
     }
     String[] login = BasicAuth.credentials(authorization).split(":", 2);
-    return login.length == 2 && matches(host, login[0].isEmpty() ? User.DEFAULT : login[0], login[1]);
+    return login.length == 2
+        && matches(host, login[0].isEmpty() ? User.DEFAULT : login[0], login[1]);
   }
 
   @Override

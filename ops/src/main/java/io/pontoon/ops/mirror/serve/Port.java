@@ -59,7 +59,8 @@ final class Port {
     if (!bound.isSuccess()) {
       throw new StartupException(
           "mirror.port: cannot listen on %s:%d: %s; choose another port or address"
-              .formatted(address.getHostString(), address.getPort(), ErrorText.ofBind(bound.cause())),
+              .formatted(
+                  address.getHostString(), address.getPort(), ErrorText.ofBind(bound.cause())),
           bound.cause());
     }
     return bound.channel();

@@ -78,7 +78,8 @@ final class ServerCommands {
       commands.bind(
           name,
           refused(
-              "ERR replicating from Pontoon is not supported on this port; replicate from 'pontoon mirror', or write a dump with 'pontoon backup'"));
+              "ERR replicating from Pontoon is not supported on this port; replicate from 'pontoon"
+                  + " mirror', or write a dump with 'pontoon backup'"));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.mirror.BatchSink;
@@ -13,7 +15,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /** A state of strings, whose steps a test supplies. */
 final class FakeState implements MirrorState {

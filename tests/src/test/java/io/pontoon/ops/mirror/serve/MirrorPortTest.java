@@ -1,6 +1,11 @@
 package io.pontoon.ops.mirror.serve;
 
-import org.junit.jupiter.api.Tag;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
@@ -16,13 +21,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The mirror's port, as clients of all manners see it. */
 @Tag("integration")
@@ -207,7 +208,11 @@ class MirrorPortTest {
     assertEquals("", twice.readToEnd());
     String word = "$60000\r\n" + "x".repeat(60_000) + "\r\n";
     for (String garbage :
-        List.of("*1\r\nx\r\n", "*1\r\n$999999999\r\n", "x".repeat(99_999), "*99\r\n" + word.repeat(9))) {
+        List.of(
+            "*1\r\nx\r\n",
+            "*1\r\n$999999999\r\n",
+            "x".repeat(99_999),
+            "*99\r\n" + word.repeat(9))) {
       RespConnection rude = rig.connect();
       rude.send(garbage.getBytes(US_ASCII));
       assertBegins("-ERR Protocol error", rude.readToEnd());
@@ -248,7 +253,8 @@ class MirrorPortTest {
     rig.state.isReady = false;
     rig.awaitMetric(MetricName.MIRROR_READY, 0);
     assertEquals(
-        "-LOADING the mirror is loading: half of the base", rig.send("PSYNC", "?", "-1").readHead());
+        "-LOADING the mirror is loading: half of the base",
+        rig.send("PSYNC", "?", "-1").readHead());
     assertEquals("", rig.info("mirror_lag_seconds"));
     rig.state.isReady = true;
     rig.state.outage = new StoreException(StoreException.Kind.UNAVAILABLE, "no\nanswer", null);
@@ -296,10 +302,12 @@ class MirrorPortTest {
     Mirror.Options options = new Mirror.Options(config, RdbTarget.DEFAULT, 1, null, null);
     StartupException refused =
         assertThrows(
-            StartupException.class, () -> Mirror.start(options, (_, _) -> new FakeState(), _ -> {}));
+            StartupException.class,
+            () -> Mirror.start(options, (_, _) -> new FakeState(), _ -> {}));
     assertTrue(refused.getMessage().contains("--password-file"), refused.getMessage());
     assertThrows(
-        StartupException.class, () -> MirrorConfig.read(Map.of("PONTOON_REQUIREPASS", ""), Map.of()));
+        StartupException.class,
+        () -> MirrorConfig.read(Map.of("PONTOON_REQUIREPASS", ""), Map.of()));
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.pontoon.ops.mirror.serve;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Disk;
@@ -10,6 +13,7 @@ import io.pontoon.common.tls.Tls;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.lang.reflect.Proxy;
+
 /** A mirror of a {@link FakeState} in this process, whose seconds pass only when a test says so. */
 final class MirrorRig implements AutoCloseable {
   final FakeState state = new FakeState();

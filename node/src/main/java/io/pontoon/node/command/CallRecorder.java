@@ -4,6 +4,7 @@ import io.pontoon.node.store.Journals;
 import io.pontoon.node.transaction.Transactions;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+
 /**
  * Is shown what a replay does to the keys of a group. Nodes have none. It sees trial runs too, and
  * learns from the {@link Journals} which changes are undone. It sees nothing of moving slots.

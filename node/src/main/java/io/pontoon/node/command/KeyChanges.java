@@ -1,6 +1,4 @@
 package io.pontoon.node.command;
-import java.util.ArrayList;
-import java.util.List;
 
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
@@ -15,7 +13,9 @@ import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -290,7 +290,9 @@ public final class KeyChanges {
       }
       List<byte[]> fields = new ArrayList<>();
       int count =
-          keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed.andThen(fields::add));
+          keyspace
+              .expiry()
+              .removeExpiredFields(entry, x.now, fieldsMax, removed.andThen(fields::add));
       if (count > 0) {
         x.recorder().fieldsExpired(Arrays.copyOfRange(key, offset, offset + length), fields);
       }

@@ -1,6 +1,4 @@
 package io.pontoon.node.recover;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterMap;
@@ -13,6 +11,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which group each slot is taken from, and how the transactions end that were under way. The
@@ -49,7 +49,8 @@ public final class RecoveryPlan {
    * Of the groups that have a slot, the one where it arrived last has its newest keys. Returns null
    * if the slot is lost.
    */
-  public static <G extends SlotHolder> @Nullable G owner(ClusterMap map, Map<Integer, G> groups, int slot) {
+  public static <G extends SlotHolder> @Nullable G owner(
+      ClusterMap map, Map<Integer, G> groups, int slot) {
     G newest = null;
     boolean moved = false;
     for (G group : groups.values()) {
@@ -127,8 +128,8 @@ public final class RecoveryPlan {
 
   /** The same for groups with these rules. */
   public static ClusterRules newestRules(ClusterMap map, Stream<ClusterRules> ofGroups) {
-    return ofGroups
-        .reduce(map.rules(), (one, other) -> other.revision() > one.revision() ? other : one);
+    return ofGroups.reduce(
+        map.rules(), (one, other) -> other.revision() > one.revision() ? other : one);
   }
 
   /** Whether every write is there that was acknowledged. */

@@ -2,6 +2,7 @@ package io.pontoon.node.recover;
 
 import io.pontoon.node.migration.SlotOwnership;
 import org.jspecify.annotations.NullMarked;
+
 /** What {@link RecoveryPlan#owner} must know of a group. */
 @NullMarked
 public interface SlotHolder {

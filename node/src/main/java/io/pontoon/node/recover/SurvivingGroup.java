@@ -26,12 +26,12 @@ public record SurvivingGroup(
     BitSet slots,
     SlotOwnership ownership,
     Transactions transactions,
-    ClusterRules rules) implements SlotHolder {
+    ClusterRules rules)
+    implements SlotHolder {
   @Override
   public boolean hasKeysOf(int slot) {
     return slots.get(slot);
   }
-
 
   /**
    * {@code survives}: whether the log of the replica with this id is among those that were

@@ -1,8 +1,8 @@
 package io.pontoon.node.store;
-import org.jspecify.annotations.Nullable;
 
 import io.pontoon.node.store.index.DatabaseMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the changes of a keyspace undoable, within one log entry or over several. */
 @NullMarked

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Finds and downloads the log objects of a growing timeline, in order. It lists only the names from
  * its position on, so a poll costs one request.
@@ -54,7 +55,8 @@ public final class LogPoller implements AutoCloseable {
 
   /** Whether the names show a consistent cut in the listed objects of the current range. */
   public boolean listsLaterCut() {
-    return listed.stream().anyMatch(name -> name.range() == last.range() && name.time() > last.time());
+    return listed.stream()
+        .anyMatch(name -> name.range() == last.range() && name.time() > last.time());
   }
 
   /** Whether a listed object belongs to a later range. */
@@ -95,7 +97,8 @@ public final class LogPoller implements AutoCloseable {
         sizes.put(name, entry.size());
       }
     }
-    List<LogName> newer = sizes.keySet().stream().filter(name -> name.sequence() > last.sequence()).toList();
+    List<LogName> newer =
+        sizes.keySet().stream().filter(name -> name.sequence() > last.sequence()).toList();
     Branch branch = newer.isEmpty() ? null : Branch.find(timeline, List.copyOf(sizes.keySet()));
     if (branch != null) {
       throw branch.failure(timeline);
@@ -107,9 +110,14 @@ public final class LogPoller implements AutoCloseable {
       }
     }
     boolean isMissing = listed.isEmpty() && (marked != null || !newer.isEmpty());
-    missing = isMissing ? ArchiveException.damaged(timeline.url(LogName.prefix(next)) + "* is missing") : null;
+    missing =
+        isMissing
+            ? ArchiveException.damaged(timeline.url(LogName.prefix(next)) + "* is missing")
+            : null;
     if (!listed.isEmpty()) {
-      reads = timeline.logs(List.copyOf(listed), name -> sizes.getOrDefault(name, (long) Timeline.PIECE_BYTES));
+      reads =
+          timeline.logs(
+              List.copyOf(listed), name -> sizes.getOrDefault(name, (long) Timeline.PIECE_BYTES));
     }
   }
 

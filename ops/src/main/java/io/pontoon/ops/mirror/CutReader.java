@@ -4,6 +4,7 @@ import io.pontoon.common.rdb.RdbWriter;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+
 /**
  * Reads some of a mirror's keys as of its last committed batch, to compare a follower with them.
  * The keys are written as in {@link MirrorState#dump}. Both methods require {@link

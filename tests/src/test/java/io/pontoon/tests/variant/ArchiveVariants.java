@@ -9,6 +9,9 @@ final class ArchiveVariants {
   private static final String HOLD = "node/src/main/java/io/pontoon/node/replica/CutHold.java";
   private static final String RESTORE =
       "ops/src/main/java/io/pontoon/ops/archive/restore/Restore.java";
+  private static final String RECORDER =
+      "ops/src/main/java/io/pontoon/ops/mirror/follow/GroupRecorder.java";
+  private static final String MIRROR_DIFFERS = "^a mirror differs";
   private static final String NO_INSTANT = "^a restore of no instant";
 
   private ArchiveVariants() {}
@@ -46,5 +49,21 @@ final class ArchiveVariants {
                   "if (time != LATEST) {",
                   10,
                   NO_INSTANT + ".*it lacks")
+              .under("none", 2),
+          Variant.of(
+                  "a mirror keeps an undone call",
+                  RECORDER,
+                  "if (isKept) {",
+                  "if (isKept || !spansEntries) {",
+                  5,
+                  MIRROR_DIFFERS + "|" + NO_INSTANT + ": the mirror")
+              .under("none", 2),
+          Variant.of(
+                  "a mirror sends a part twice",
+                  RECORDER,
+                  "} else if (!isRepeat) {",
+                  "} else {",
+                  5,
+                  MIRROR_DIFFERS)
               .under("none", 2));
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+
 /** Describes the compaction rules of stored series as the commands that create them. */
 @NullMarked
 public final class RuleCommands {
@@ -19,7 +20,8 @@ public final class RuleCommands {
    * @param isDestination whether the key with this name exists and {@link #hasSource has this
    *     series as its source}
    */
-  public static List<List<String>> of(Keyspace keyspace, long entry, Predicate<byte[]> isDestination) {
+  public static List<List<String>> of(
+      Keyspace keyspace, long entry, Predicate<byte[]> isDestination) {
     SeriesCell cell = new SeriesCell(keyspace, entry);
     byte[] source = cell.key();
     List<List<String>> commands = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.pontoon.node.command.stream;
-import io.pontoon.node.command.type.DumpOutput;
 
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamWriter;
 import io.pontoon.common.rdb.TargetSpecific;
 import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.store.StreamGroups;
 import io.pontoon.node.store.StreamProducers;
 import io.pontoon.node.store.StreamProducers.Message;

@@ -22,7 +22,8 @@ public record DumpOutput(
     long unixAhead,
     IntPredicate limit,
     Runnable drain,
-    boolean isBackup, boolean withLinks) {
+    boolean isBackup,
+    boolean withLinks) {
   /** Creates an output that is never drained, so its writer keeps the entire dump. */
   public DumpOutput(Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit) {
     this(keyspace, writer, unixAhead, limit, () -> {}, false, false);

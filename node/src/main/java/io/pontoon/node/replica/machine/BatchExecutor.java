@@ -1,5 +1,4 @@
 package io.pontoon.node.replica.machine;
-import io.pontoon.node.command.CallRecorder;
 
 import static io.pontoon.node.replica.machine.KeyspaceStateMachine.mix;
 
@@ -19,6 +18,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.BatchOutcomes;
+import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.LargeCommand;

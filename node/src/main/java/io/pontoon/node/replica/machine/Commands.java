@@ -1,10 +1,10 @@
 package io.pontoon.node.replica.machine;
-import io.pontoon.node.command.CallRecorder;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;

@@ -135,7 +135,9 @@ public final class KeyExport {
           }
         };
     DataTypes.of(keyspace, entry)
-        .dump(entry, new DumpOutput(keyspace, value, unixAhead, more -> true, drain, true, withLinks));
+        .dump(
+            entry,
+            new DumpOutput(keyspace, value, unixAhead, more -> true, drain, true, withLinks));
     handOn(length);
   }
 

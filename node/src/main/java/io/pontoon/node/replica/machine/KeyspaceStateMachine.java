@@ -1,5 +1,4 @@
 package io.pontoon.node.replica.machine;
-import io.pontoon.node.command.CallRecorder;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
@@ -7,6 +6,7 @@ import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.ScriptEffects;

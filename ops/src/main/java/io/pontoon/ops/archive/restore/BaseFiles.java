@@ -20,6 +20,7 @@ import io.pontoon.ops.objectstore.ObjectStore;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
+
 /** Downloads the snapshots of a base to a scratch disk, and makes the groups' states from them. */
 @NullMarked
 public final class BaseFiles {
@@ -53,7 +54,8 @@ public final class BaseFiles {
    *
    * @param progress receives the downloaded bytes of the entire base
    */
-  public void download(Manifest.Part part, ObjectStore.Reads pieces, LongConsumer progress) throws IOException {
+  public void download(Manifest.Part part, ObjectStore.Reads pieces, LongConsumer progress)
+      throws IOException {
     try (SnapshotReceiver file = snapshots.receive(id(part), part.fingerprint(), part.size())) {
       for (int number = 0; number < part.hashes().size(); number++) {
         progress.accept(downloaded + file.position());

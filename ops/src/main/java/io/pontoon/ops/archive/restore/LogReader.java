@@ -40,7 +40,8 @@ public final class LogReader {
     start.header().positions().forEach(position -> indexes.put(position.group(), position.index()));
   }
 
-  public static void checkAnchor(Timeline timeline, Base base, LogObject anchor) throws ArchiveException {
+  public static void checkAnchor(Timeline timeline, Base base, LogObject anchor)
+      throws ArchiveException {
     if (!Arrays.equals(anchor.hash(), base.manifest().anchorHash())) {
       throw ArchiveException.damaged(
           timeline.url(anchor.name()) + " is damaged: its hash is not the one in the manifest");

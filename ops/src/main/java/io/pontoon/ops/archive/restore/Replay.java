@@ -1,20 +1,15 @@
 package io.pontoon.ops.archive.restore;
-import io.pontoon.node.store.index.Digest;
 
-import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.option.BackupOptions;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.common.rdb.RdbWriter;
-import io.pontoon.common.topology.ClusterMap;
-import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.recover.RecoveryPlan;
 import io.pontoon.node.recover.SurvivingGroup;
 import io.pontoon.node.replica.OfflineReplica;
 import io.pontoon.node.replica.batch.LogPayload;
-import io.pontoon.node.server.KeyspaceStateMachines;
-import io.pontoon.node.snapshot.SnapshotReader;
+import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Flush;

@@ -3,8 +3,6 @@ package io.pontoon.ops.archive.restore;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.archive.LogMark;
-import io.pontoon.node.replica.OfflineReplica;
-import io.pontoon.node.store.index.Digest;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Catalog;

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** Loads a base one group at a time, so that an outage of the store repeats only one snapshot. */
 @NullMarked
 final class BaseLoad implements AutoCloseable {
@@ -33,7 +34,12 @@ final class BaseLoad implements AutoCloseable {
   private final ArrayDeque<Manifest.Part> left;
   private ObjectStore.@Nullable Reads pieces;
 
-  BaseLoad(Timeline timeline, BaseFiles files, ReplayedCluster cluster, MemoryBound memory, Consumer<String> progress) {
+  BaseLoad(
+      Timeline timeline,
+      BaseFiles files,
+      ReplayedCluster cluster,
+      MemoryBound memory,
+      Consumer<String> progress) {
     this.timeline = timeline;
     this.files = files;
     this.cluster = cluster;
@@ -80,7 +86,8 @@ final class BaseLoad implements AutoCloseable {
     memory.checkBase(cluster.residentBytes(), List.copyOf(left));
     if (left.isEmpty()) {
       close();
-      LogObject anchor = timeline.log(Objects.requireNonNull(LogName.parse(base.manifest().anchor())));
+      LogObject anchor =
+          timeline.log(Objects.requireNonNull(LogName.parse(base.manifest().anchor())));
       LogReader.checkAnchor(timeline, base, anchor);
       return anchor;
     }
@@ -105,7 +112,12 @@ final class BaseLoad implements AutoCloseable {
     long all = cluster.base().manifest().bytes();
     double unit = all >= 1e9 ? 1e9 : 1e6;
     progress.accept(
-        String.format(Locale.ROOT, "loading the base: %.1f of %.1f %s", done / unit, all / unit, all >= 1e9 ? "GB" : "MB"));
+        String.format(
+            Locale.ROOT,
+            "loading the base: %.1f of %.1f %s",
+            done / unit,
+            all / unit,
+            all >= 1e9 ? "GB" : "MB"));
   }
 
   /** Ends the downloads. A later {@link #step} begins them again. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** Writes the commands of one batch, while {@link ReplayedCluster#read} shows its cut. */
 @NullMarked
 final class BatchWriter {
@@ -46,7 +47,11 @@ final class BatchWriter {
   private long taken;
   private long checksum;
 
-  BatchWriter(ReplayedCluster cluster, FollowerFeatures features, BatchSink sink, Consumer<String> progress) {
+  BatchWriter(
+      ReplayedCluster cluster,
+      FollowerFeatures features,
+      BatchSink sink,
+      Consumer<String> progress) {
     this.cluster = cluster;
     this.features = features;
     this.sink = sink;
@@ -61,7 +66,9 @@ final class BatchWriter {
 
   /** A deadline in Unix time, within the range that commands accept. */
   static long unix(long deadline, long unixAhead) {
-    return unixAhead > 0 && deadline > Long.MAX_VALUE - unixAhead ? Long.MAX_VALUE : Math.max(1, deadline + unixAhead);
+    return unixAhead > 0 && deadline > Long.MAX_VALUE - unixAhead
+        ? Long.MAX_VALUE
+        : Math.max(1, deadline + unixAhead);
   }
 
   static void encode(List<byte[]> words, RespWriter to) {
@@ -97,7 +104,8 @@ final class BatchWriter {
 
   private void writeFunctions(byte[] catalog) {
     int from = Math.min(CatalogKey.HEADER, catalog.length);
-    List<byte[]> sources = FunctionPayload.sources(catalog, from, catalog.length - from, Integer.MAX_VALUE);
+    List<byte[]> sources =
+        FunctionPayload.sources(catalog, from, catalog.length - from, Integer.MAX_VALUE);
     encode(Words.of("FUNCTION", "RESTORE", FunctionPayload.dump(sources), "FLUSH"), out);
   }
 
@@ -107,19 +115,23 @@ final class BatchWriter {
     Keyspace keyspace = group.keyspace();
     long entry = group.find(name);
     byte[] key = withoutDatabase(name);
-    if (entry == Keyspace.ABSENT || !features.admits(keyspace, entry) || isDamaged(keyspace, entry)) {
+    if (entry == Keyspace.ABSENT
+        || !features.admits(keyspace, entry)
+        || isDamaged(keyspace, entry)) {
       begin(2, "DEL", key);
       return true;
     }
     long expireAt = keyspace.expiry().expireAt(entry);
-    long deadline = expireAt == Keyspace.NO_EXPIRY ? 0 : unix(expireAt, group.replica().unixAhead());
+    long deadline =
+        expireAt == Keyspace.NO_EXPIRY ? 0 : unix(expireAt, group.replica().unixAhead());
     return keyspace.type(entry) == ValueType.STRING
         ? writeSet(keyspace, entry, key, deadline)
         : writeRestore(group, entry, key, deadline);
   }
 
   private boolean isDamaged(Keyspace keyspace, long entry) {
-    Finding damage = keyspace.type(entry) == ValueType.STRING ? null : KeyspaceCheck.ofValue(keyspace, entry);
+    Finding damage =
+        keyspace.type(entry) == ValueType.STRING ? null : KeyspaceCheck.ofValue(keyspace, entry);
     if (damage != null) {
       progress.accept("left out the damaged " + damage + "; write it again");
     }
@@ -199,7 +211,10 @@ final class BatchWriter {
         };
     Keyspace keyspace = group.keyspace();
     DataTypes.of(keyspace, entry)
-        .dump(entry, new DumpOutput(keyspace, value, group.replica().unixAhead(), _ -> true, drain, true, false));
+        .dump(
+            entry,
+            new DumpOutput(
+                keyspace, value, group.replica().unixAhead(), _ -> true, drain, true, false));
     value.end(taken == 0 ? value.array()[0] : form, checksum);
   }
 

@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** The rules by which a call on a large key becomes commands, so that the key is not sent whole. */
 @NullMarked
 final class CallRules {

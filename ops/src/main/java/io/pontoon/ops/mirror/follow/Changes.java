@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-/** The keys that have changed, each with the commands that repeat its changes, if those are known. */
+
+/**
+ * The keys that have changed, each with the commands that repeat its changes, if those are known.
+ */
 @NullMarked
 final class Changes {
   /** The approximate heap bytes of a key's map entry, beside its name. */
@@ -100,7 +103,10 @@ final class Changes {
       charge(change.commands.array().length);
     }
     RespWriter to = change.commands;
-    if (to == null || !keepsCommands || change.group != group || (long) to.length() + commands.length() > Math.min(valueBytes, budget.max / 4)) {
+    if (to == null
+        || !keepsCommands
+        || change.group != group
+        || (long) to.length() + commands.length() > Math.min(valueBytes, budget.max / 4)) {
       dropCommands(change);
     } else {
       int before = to.array().length;
@@ -136,7 +142,9 @@ final class Changes {
       keys.values().forEach(this::dropCommands);
     }
     if (budget.used > budget.max) {
-      lose("more keys have changed between two cuts than the heap can list; raise -Xmx in PONTOON_JAVA_OPTS");
+      lose(
+          "more keys have changed between two cuts than the heap can list; raise -Xmx in"
+              + " PONTOON_JAVA_OPTS");
     }
   }
 

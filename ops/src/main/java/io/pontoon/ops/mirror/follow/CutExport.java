@@ -1,6 +1,5 @@
 package io.pontoon.ops.mirror.follow;
 
-import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.ring.Database;
@@ -8,6 +7,7 @@ import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.command.series.RuleCommands;
 import io.pontoon.node.replica.machine.KeyExport;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.transfer.index.IndexWriter;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+
 /** Reads the keys and definitions of the cut that {@link ReplayedCluster#read} shows. */
 @NullMarked
 final class CutExport {
@@ -51,7 +52,10 @@ final class CutExport {
       ReplayedGroup group = cluster.owner(slot);
       group.hideUncommitted();
       long next =
-          group.keyspace().walk().scanSlot(
+          group
+              .keyspace()
+              .walk()
+              .scanSlot(
                   slot,
                   position,
                   Math.clamp(count, 1, STEP_KEYS),
@@ -74,11 +78,14 @@ final class CutExport {
   /** Returns the number of keys. */
   long dump(RdbWriter to) {
     KeyExport export = KeyExport.forReplica(to);
-    walk(0, Long.MAX_VALUE, (group, entry) -> {
-      if (features.admits(group.keyspace(), entry)) {
-        write(export, group, entry);
-      }
-    });
+    walk(
+        0,
+        Long.MAX_VALUE,
+        (group, entry) -> {
+          if (features.admits(group.keyspace(), entry)) {
+            write(export, group, entry);
+          }
+        });
     return export.count();
   }
 
@@ -123,17 +130,21 @@ final class CutExport {
     }
     byte[] catalog = cluster.owner(SearchKey.name()).string(SearchKey.name());
     if (features.has(FollowerProfile.ServerModule.SEARCH) && catalog.length > 0) {
-      IndexWriter.commands(SearchCatalog.decode(catalog)).forEach(command -> commands.add(withScan(command)));
+      IndexWriter.commands(SearchCatalog.decode(catalog))
+          .forEach(command -> commands.add(withScan(command)));
     }
     return commands.stream()
-        .map(words -> words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
+        .map(
+            words ->
+                words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
         .toList();
   }
 
   /** Lets Redis apply synonyms to the documents that it has indexed since FT.CREATE. */
   private static List<String> withScan(List<String> command) {
     List<String> words = new ArrayList<>(command);
-    if (words.getFirst().equals("FT.SYNUPDATE") && !words.get(4).equalsIgnoreCase("SKIPINITIALSCAN")) {
+    if (words.getFirst().equals("FT.SYNUPDATE")
+        && !words.get(4).equalsIgnoreCase("SKIPINITIALSCAN")) {
       words.remove(3);
     }
     return words;
@@ -153,8 +164,11 @@ final class CutExport {
           Keyspace keyspace = group.keyspace();
           if (keyspace.type(entry) == ValueType.TIME_SERIES) {
             byte[] source = ReplayedGroup.nameOf(keyspace, entry);
-            for (List<String> rule : RuleCommands.of(keyspace, entry, name -> hasSource(name, source))) {
-              rules.computeIfAbsent(keyspace.databases().of(entry), _ -> new ArrayList<>()).add(rule);
+            for (List<String> rule :
+                RuleCommands.of(keyspace, entry, name -> hasSource(name, source))) {
+              rules
+                  .computeIfAbsent(keyspace.databases().of(entry), _ -> new ArrayList<>())
+                  .add(rule);
             }
           }
         });

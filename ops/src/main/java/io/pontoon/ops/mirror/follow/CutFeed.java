@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+
 /** Reads the log after a base, and moves a {@link ReplayedCluster} from cut to cut. */
 @NullMarked
 final class CutFeed implements AutoCloseable {
@@ -98,7 +99,9 @@ final class CutFeed implements AutoCloseable {
     reader.read(object, cluster::add);
     sequence = next.sequence();
     positions = object.header().positions();
-    object.header().cuts().stream().filter(cut -> cut.consistent() && cluster.base().precedes(cut)).forEach(cuts::add);
+    object.header().cuts().stream()
+        .filter(cut -> cut.consistent() && cluster.base().precedes(cut))
+        .forEach(cuts::add);
     return Step.READ;
   }
 

@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** The state of a mirror: it loads a base, follows the log, and begins again when it must. */
 @NullMarked
 public final class Follower implements MirrorState, CutReader {
@@ -82,12 +83,29 @@ public final class Follower implements MirrorState, CutReader {
    * @param tempDir needs room for the snapshot of one group
    * @param progress receives lines for the operator, on the replay thread
    */
-  public Follower(Timeline timeline, FollowerProfile profile, long memoryLimitBytes, Path tempDir, Consumer<String> progress) {
-    this(timeline, profile, memoryLimitBytes, Runtime.getRuntime().maxMemory() / 8, () -> Disk.lock(tempDir.resolve("replay")), progress);
+  public Follower(
+      Timeline timeline,
+      FollowerProfile profile,
+      long memoryLimitBytes,
+      Path tempDir,
+      Consumer<String> progress) {
+    this(
+        timeline,
+        profile,
+        memoryLimitBytes,
+        Runtime.getRuntime().maxMemory() / 8,
+        () -> Disk.lock(tempDir.resolve("replay")),
+        progress);
   }
 
   /** {@code heapShare} bounds the entries that wait for a cut, and also the notes for a batch. */
-  public Follower(Timeline timeline, FollowerProfile profile, long memoryLimitBytes, long heapShare, Scratch scratch, Consumer<String> progress) {
+  public Follower(
+      Timeline timeline,
+      FollowerProfile profile,
+      long memoryLimitBytes,
+      long heapShare,
+      Scratch scratch,
+      Consumer<String> progress) {
     this.timeline = timeline;
     this.features = new FollowerFeatures(profile);
     this.memory = new MemoryBound(memoryLimitBytes);
@@ -99,7 +117,8 @@ public final class Follower implements MirrorState, CutReader {
   @Override
   public boolean advance(BatchSink sink) throws IOException {
     try {
-      boolean hasWorked = load != null ? load(load) : feed != null ? follow(feed, sink) : awaitBase(0, sink);
+      boolean hasWorked =
+          load != null ? load(load) : feed != null ? follow(feed, sink) : awaitBase(0, sink);
       idlePolls = hasWorked ? 0 : idlePolls + 1;
       return hasWorked;
     } catch (StoreException failed) {
@@ -130,9 +149,14 @@ public final class Follower implements MirrorState, CutReader {
     return false;
   }
 
-  /** Begins to load a base whose anchor is at least {@code from}. Returns false if there is none. */
+  /**
+   * Begins to load a base whose anchor is at least {@code from}. Returns false if there is none.
+   */
   private boolean reload(long from, String reason, BatchSink sink) throws IOException {
-    List<Base> bases = BaseLoad.candidates(timeline).stream().filter(base -> base.name().sequence() >= from).toList();
+    List<Base> bases =
+        BaseLoad.candidates(timeline).stream()
+            .filter(base -> base.name().sequence() >= from)
+            .toList();
     if (bases.isEmpty()) {
       return false;
     }
@@ -200,7 +224,8 @@ public final class Follower implements MirrorState, CutReader {
         if (isReady) {
           send(sink);
         } else {
-          progress.accept("replaying the log: " + Times.shown(Objects.requireNonNull(cluster().cut()).time()));
+          progress.accept(
+              "replaying the log: " + Times.shown(Objects.requireNonNull(cluster().cut()).time()));
         }
         yield true;
       }
@@ -282,7 +307,8 @@ public final class Follower implements MirrorState, CutReader {
               if (!isReady) {
                 new CutExport(state, features).checkTypes();
               }
-              return Objects.requireNonNullElse(new BatchWriter(state, features, sink, progress).write(), "");
+              return Objects.requireNonNullElse(
+                  new BatchWriter(state, features, sink, progress).write(), "");
             });
     state.batch().clear();
     if (loss.isEmpty()) {
@@ -299,7 +325,8 @@ public final class Follower implements MirrorState, CutReader {
   /** Whether a cut lacks entries that the followers have, as it can after a reload. */
   private boolean isBeforeSent(Cut cut) {
     Map<Integer, Long> indexes = sent.indexes();
-    return cut.marks().stream().anyMatch(mark -> mark.index() < indexes.getOrDefault(mark.group(), 0L));
+    return cut.marks().stream()
+        .anyMatch(mark -> mark.index() < indexes.getOrDefault(mark.group(), 0L));
   }
 
   private ReplayedCluster cluster() {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** Decides from a {@link FollowerProfile} which types, commands and options may be sent. */
 @NullMarked
 final class FollowerFeatures {
@@ -40,7 +41,10 @@ final class FollowerFeatures {
   FollowerFeatures(FollowerProfile profile) {
     this.profile = profile;
     RdbTarget server = profile.server();
-    this.release = profile.isPontoon() ? Integer.MAX_VALUE : server.isValkey() ? REDIS_OF_VALKEY : server.release();
+    this.release =
+        profile.isPontoon()
+            ? Integer.MAX_VALUE
+            : server.isValkey() ? REDIS_OF_VALKEY : server.release();
     CommandTable.standard().rows().forEach(this::add);
   }
 
@@ -66,7 +70,9 @@ final class FollowerFeatures {
 
   private static int releaseOf(String version) {
     String[] numbers = version.split("\\.", -1);
-    return numbers.length < 2 ? 0 : 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1]);
+    return numbers.length < 2
+        ? 0
+        : 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1]);
   }
 
   FollowerProfile profile() {
@@ -77,7 +83,10 @@ final class FollowerFeatures {
     return skippedKeys;
   }
 
-  /** Whether the followers know a call. A value that is spelled like an unknown option counts as one. */
+  /**
+   * Whether the followers know a call. A value that is spelled like an unknown option counts as
+   * one.
+   */
   boolean knows(CommandSpec row, Args args) {
     List<String> unknown = unknownOptions.get(row.id());
     if (unknown == null) {
@@ -140,7 +149,8 @@ final class FollowerFeatures {
         new IOException(
             String.format(
                 Locale.ROOT,
-                "the key %s in database %d has the type %s, which %s lacks; %s, or leave such keys out with --skip-unsupported",
+                "the key %s in database %d has the type %s, which %s lacks; %s, or leave such keys"
+                    + " out with --skip-unsupported",
                 key.quotedKey(),
                 key.database(),
                 DataTypes.of(keyspace, entry).name(),

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** Adds the lasting changes of one group to the next batch. */
 @NullMarked
 final class GroupRecorder implements CallRecorder {
@@ -60,7 +61,12 @@ final class GroupRecorder implements CallRecorder {
   /** Whether the current calls are those of a part in {@link #sent}. */
   private boolean isRepeat;
 
-  GroupRecorder(int group, Keyspace keyspace, FollowerFeatures features, Changes batch, Changes.Budget budget) {
+  GroupRecorder(
+      int group,
+      Keyspace keyspace,
+      FollowerFeatures features,
+      Changes batch,
+      Changes.Budget budget) {
     this.group = group;
     this.keyspace = keyspace;
     this.features = features;
@@ -118,10 +124,12 @@ final class GroupRecorder implements CallRecorder {
 
   @Override
   public void changed(byte[] name, int offset, int length) {
-    Candidate candidate = candidates.isEmpty() ? null : candidates.get(ByteBuffer.wrap(name, offset, length));
+    Candidate candidate =
+        candidates.isEmpty() ? null : candidates.get(ByteBuffer.wrap(name, offset, length));
     if (candidate != null) {
       candidate.isChanged = true;
-    } else if (Database.of(name, offset, length) < Database.COUNT || CatalogKey.is(name, offset, length)) {
+    } else if (Database.of(name, offset, length) < Database.COUNT
+        || CatalogKey.is(name, offset, length)) {
       target().addWhole(name, offset, length);
     }
   }
@@ -149,8 +157,12 @@ final class GroupRecorder implements CallRecorder {
     byte[] name = x.args.bytes(candidate.index);
     long entry = keyspace.find(name, 0, name.length, x.now);
     RespWriter commands = null;
-    if (entry != Keyspace.ABSENT && !x.hasErrorAt(replyAt) && target().takesCommands(ByteBuffer.wrap(name))) {
-      commands = commands(new RecordedCall(x, replyAt, candidate.index, entry, features), candidate.deadline);
+    if (entry != Keyspace.ABSENT
+        && !x.hasErrorAt(replyAt)
+        && target().takesCommands(ByteBuffer.wrap(name))) {
+      commands =
+          commands(
+              new RecordedCall(x, replyAt, candidate.index, entry, features), candidate.deadline);
     }
     if (commands == null) {
       target().addWhole(name, 0, name.length);
@@ -240,7 +252,10 @@ final class GroupRecorder implements CallRecorder {
     isRepeat = false;
   }
 
-  /** Adds the changes of a part that has just been rehearsed to the batch, unless an earlier one had them. */
+  /**
+   * Adds the changes of a part that has just been rehearsed to the batch, unless an earlier one had
+   * them.
+   */
   void rehearsed(Transactions.Id id, boolean isOpen) {
     if (!sent.add(id)) {
       undoable.clear();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+
 /** The memory that a mirror's keys may take, and the errors when they need more. */
 @NullMarked
 record MemoryBound(long bytes) {
@@ -13,7 +14,8 @@ record MemoryBound(long bytes) {
 
   /** Fails unless these snapshots can be loaded beside {@code used} bytes. */
   void checkBase(long used, List<Manifest.Part> left) throws IOException {
-    long needed = used + left.stream().mapToLong(part -> part.size() + KEY_OVERHEAD * part.keys()).sum();
+    long needed =
+        used + left.stream().mapToLong(part -> part.size() + KEY_OVERHEAD * part.keys()).sum();
     if (needed > bytes) {
       throw exceeded("the base needs at least", needed);
     }
@@ -29,7 +31,8 @@ record MemoryBound(long bytes) {
     return new IOException(
         String.format(
             Locale.ROOT,
-            "%s %,d bytes of memory, and the mirror may use %,d; give it more memory, at least 1.3 times the data",
+            "%s %,d bytes of memory, and the mirror may use %,d; give it more memory, at least 1.3"
+                + " times the data",
             what,
             needed,
             bytes));

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** A call that has just changed a large key, and the commands that a rule makes of it. */
 @NullMarked
 final class RecordedCall {
@@ -76,7 +77,8 @@ final class RecordedCall {
     }
     commands.bulk(title.substring(space + 1));
     for (int i = 0; i < args.count(); i++) {
-      int prefix = i == keyIndex ? Database.prefixLength(args.array(), args.offset(i), args.length(i)) : 0;
+      int prefix =
+          i == keyIndex ? Database.prefixLength(args.array(), args.offset(i), args.length(i)) : 0;
       commands.bulk(args.array(), args.offset(i) + prefix, args.length(i) - prefix);
     }
   }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+
 /** The replicas of all groups, and the entries that wait for a cut. */
 @NullMarked
 final class ReplayedCluster implements AutoCloseable {
@@ -60,7 +61,8 @@ final class ReplayedCluster implements AutoCloseable {
   private long residentBytes;
   private boolean isFinished;
 
-  ReplayedCluster(Base base, BaseFiles files, FollowerFeatures features, MemoryBound memory, long notesBytes) {
+  ReplayedCluster(
+      Base base, BaseFiles files, FollowerFeatures features, MemoryBound memory, long notesBytes) {
     this.base = base;
     this.files = files;
     this.features = features;
@@ -115,7 +117,8 @@ final class ReplayedCluster implements AutoCloseable {
             arrivals.add(new Arrival(piece.slot(), piece.from(), piece.move()));
           }
         });
-    return new ReplayedGroup(machine, new GroupRecorder(id, machine.keyspace(), features, batch, budget));
+    return new ReplayedGroup(
+        machine, new GroupRecorder(id, machine.keyspace(), features, batch, budget));
   }
 
   /** Loads a snapshot that has been downloaded. */
@@ -142,7 +145,8 @@ final class ReplayedCluster implements AutoCloseable {
     archived.forEach(position -> gone.remove(position.group()));
     gone.removeAll(groups.keySet());
     for (int id : gone) {
-      Objects.requireNonNull(waiting.remove(id)).forEach(entry -> waitingBytes -= ENTRY_OVERHEAD + entry.payload().length);
+      Objects.requireNonNull(waiting.remove(id))
+          .forEach(entry -> waitingBytes -= ENTRY_OVERHEAD + entry.payload().length);
     }
   }
 
@@ -158,7 +162,8 @@ final class ReplayedCluster implements AutoCloseable {
   void reach(Cut next) throws IOException {
     cut = null;
     Map<Integer, Long> indexes = next.indexes();
-    List<Integer> removed = groups.keySet().stream().filter(id -> !indexes.containsKey(id)).toList();
+    List<Integer> removed =
+        groups.keySet().stream().filter(id -> !indexes.containsKey(id)).toList();
     for (int id : removed) {
       apply(id, Long.MAX_VALUE);
     }
@@ -233,7 +238,9 @@ final class ReplayedCluster implements AutoCloseable {
     Map<Transactions.Id, Boolean> outcomes = RecoveryPlan.outcomes(transactions);
     outcomes.values().removeIf(isCommitted -> !isCommitted);
     committed = outcomes.keySet();
-    rules = RecoveryPlan.newestRules(files.map(), groups.values().stream().map(group -> group.replica().rules()));
+    rules =
+        RecoveryPlan.newestRules(
+            files.map(), groups.values().stream().map(group -> group.replica().rules()));
     boolean hasAllSlots = true;
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       ReplayedGroup known = owners[slot];

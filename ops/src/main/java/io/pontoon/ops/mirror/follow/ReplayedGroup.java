@@ -10,6 +10,7 @@ import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+
 /** The replica of one group, which can show its keys as a restore of the current cut has them. */
 @NullMarked
 final class ReplayedGroup implements SlotHolder, AutoCloseable {

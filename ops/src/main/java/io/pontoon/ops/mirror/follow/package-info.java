@@ -6,39 +6,39 @@
  * <ol>
  *   <li>{@code BaseLoad} loads the newest base, and {@code Follower} reads the later log objects.
  *   <li>{@code ReplayedCluster} applies the entries up to the next consistent cut.
- *   <li>Each group's {@code GroupRecorder} notes the changed keys in {@code Changes}. Notes that are
- *       made under an undo journal wait until it is kept.
+ *   <li>Each group's {@code GroupRecorder} notes the changed keys in {@code Changes}. Notes that
+ *       are made under an undo journal wait until it is kept.
  *   <li>{@code ReplayedGroup.enterCut} makes the keys equal to those of a restore.
  *   <li>{@code BatchWriter} writes each changed key, either whole or as its recorded commands.
  * </ol>
  *
  * <h2>Transactions at a cut</h2>
  *
- * <p>The replicas must stay equal to the cluster's, so they end no transaction early. A part that is
- * committed but only prepared here is executed under an undo journal while a batch or a dump is
+ * <p>The replicas must stay equal to the cluster's, so they end no transaction early. A part that
+ * is committed but only prepared here is executed under an undo journal while a batch or a dump is
  * written. When the log commits it, its forwarded calls are dropped. Its whole keys are sent again,
- * which does no harm. The changes of an uncommitted long script are reverted under the same journal,
- * so long scripts delay no batch.
+ * which does no harm. The changes of an uncommitted long script are reverted under the same
+ * journal, so long scripts delay no batch.
  *
- * <p>A cut is skipped while only some groups have switched their prefix rules, and while a committed
- * transaction holds all keys of a large cluster, because undoing a flush would need a copy of them.
- * If the log ends at such a cut, the replicas end these changes as a restore does, and a base is
- * loaded again should the log continue.
+ * <p>A cut is skipped while only some groups have switched their prefix rules, and while a
+ * committed transaction holds all keys of a large cluster, because undoing a flush would need a
+ * copy of them. If the log ends at such a cut, the replicas end these changes as a restore does,
+ * and a base is loaded again should the log continue.
  *
  * <h2>Forwarding calls</h2>
  *
  * <p>{@code CallRules.of} gives a row's rule. Rows that hold other commands must have none. After a
  * call without an error, the rule runs once for each changed key that was alive and larger than 1
- * KiB before the call, and is still alive. It gets a {@code RecordedCall}, from which it may read the
- * arguments, the reply and the keyspace, and to which it sends commands that name only that key. If
- * it returns false, or sends something that the followers do not know, the key is sent whole. The
- * recorder adds a changed deadline, and deletes expired hash fields.
+ * KiB before the call, and is still alive. It gets a {@code RecordedCall}, from which it may read
+ * the arguments, the reply and the keyspace, and to which it sends commands that name only that
+ * key. If it returns false, or sends something that the followers do not know, the key is sent
+ * whole. The recorder adds a changed deadline, and deletes expired hash fields.
  *
  * <h2>Limits</h2>
  *
- * <p>Notes may take an eighth of the heap. Beyond that, keys are sent whole, and then followers load
- * a new dump. They also do so after {@code FLUSHALL}, {@code SWAPDB}, a large {@code FLUSHDB}, and
- * a value that would exceed 512 MiB as an argument. Deadlines are sent in Unix time, and are not
- * sent again when the cluster's clock is set.
+ * <p>Notes may take an eighth of the heap. Beyond that, keys are sent whole, and then followers
+ * load a new dump. They also do so after {@code FLUSHALL}, {@code SWAPDB}, a large {@code FLUSHDB},
+ * and a value that would exceed 512 MiB as an argument. Deadlines are sent in Unix time, and are
+ * not sent again when the cluster's clock is set.
  */
 package io.pontoon.ops.mirror.follow;

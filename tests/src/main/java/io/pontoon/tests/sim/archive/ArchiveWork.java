@@ -41,7 +41,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the archiver while a world has its faults, then restores points and checks each. */
+/**
+ * Runs the archiver and a mirror while a world has its faults, then restores points and checks
+ * each.
+ */
 @NullMarked
 public final class ArchiveWork {
   /** Keys whose slots and prefixes the injected faults should target. */
@@ -52,6 +55,8 @@ public final class ArchiveWork {
   private static final long RECOVERS_WITHIN = 120_000 * MILLI;
   private static final int FIRST_CLIENT = 6_000;
   private static final int WRITERS = 8;
+  private static final int APPENDERS = 2;
+  private static final long MIRROR_POLL_MILLIS = 25;
   private static final int RESTORED_CUTS = 60;
   private static final int RESTORED_FLUSHES = 4;
   private static final double HOSTILE_WORLDS = 0.4;
@@ -73,6 +78,7 @@ public final class ArchiveWork {
   private final SimClocks clocks;
   private final int stretch;
   private final MarkedWrites writes;
+  private final MirrorWork mirror;
   private final List<SimClient> clients;
   private final List<SimPort.Taken> cuts = new ArrayList<>();
   private final List<SimPort> connections = new ArrayList<>();
@@ -80,7 +86,8 @@ public final class ArchiveWork {
   private @Nullable Archiver archiver;
   private List<Archiver.Worker> tasks = List.of();
   private long[] dueAt = {};
-  private int nextClient = FIRST_CLIENT + WRITERS;
+  private int nextClient = FIRST_CLIENT + WRITERS + APPENDERS;
+  private long mirrorDueAt;
   private int restored;
   private boolean isDamaged;
 
@@ -101,9 +108,18 @@ public final class ArchiveWork {
     this.writes = new MarkedWrites(world);
     long seconds = world.plan().safetyNanos() / MILLI / 1_000;
     this.stretch = (int) Math.max(1, seconds / DENSE_SECONDS);
+    this.mirror = new MirrorWork(world, store, writes);
+    GrowingValues growing = new GrowingValues();
     this.clients =
-        IntStream.range(0, WRITERS)
-            .mapToObj(i -> new SimClient(world, FIRST_CLIENT + i, writes, 0, 2 * MILLI * stretch))
+        IntStream.range(0, WRITERS + APPENDERS)
+            .mapToObj(
+                i ->
+                    new SimClient(
+                        world,
+                        FIRST_CLIENT + i,
+                        i < WRITERS ? writes : growing,
+                        0,
+                        2 * MILLI * stretch))
             .toList();
     Schedule schedule =
         new Schedule(
@@ -145,6 +161,10 @@ public final class ArchiveWork {
         step();
       } catch (SimStore.Killed killed) {
         kill();
+      }
+      if (world.time() >= mirrorDueAt) {
+        mirror.poll();
+        mirrorDueAt = world.time() + MIRROR_POLL_MILLIS * stretch * MILLI;
       }
       world.until(world.time() + stretch * MILLI);
     }
@@ -192,7 +212,7 @@ public final class ArchiveWork {
   /** Archives the last writes of the healed world, then restores and verifies. */
   public void check() {
     long quiet = world.time();
-    try {
+    try (mirror) {
       if (store.isHostile()) {
         store.unlisted.clear();
         awaitChecks(quiet);
@@ -203,6 +223,7 @@ public final class ArchiveWork {
       kill();
       store.freeze();
       restoreAll(catalog(), quiet);
+      mirror.check();
     } catch (IOException | BrokenPromise failed) {
       throw new SimFailure("a restore fails", String.valueOf(failed.getMessage()), failed);
     }

@@ -268,8 +268,8 @@ final class TransactionVariants {
           Variant.of(
                   "a commit is no change for an EXEC that waits",
                   NODE + "command/internal/PreparedTransactions.java",
-                  "byte[] command = part.command();",
-                  "x.changes.beginTrial(); byte[] command = part.command();",
+                  "x.events.invalidateInTrial(isTried);",
+                  "x.changes.beginTrial(); x.events.invalidateInTrial(isTried);",
                   10,
                   "EXEC .* was: <..OK")
               .under("change-while-exec-waits", 0),

@@ -89,16 +89,7 @@ public final class KeyExport {
     }
     keyspace.readKey(entry, name, 0);
     int its = Database.of(name, 0, length);
-    if (Arrays.equals(name, 0, length, CATALOG, 0, CATALOG.length)) {
-      byte[] libraries = new byte[keyspace.valueLength(entry) - CatalogKey.HEADER];
-      keyspace.readValue(entry, CatalogKey.HEADER, libraries, 0, libraries.length);
-      to.write(libraries, 0, libraries.length);
-    }
-    if (SearchKey.is(name, 0, length)) {
-      byte[] catalog = new byte[keyspace.valueLength(entry)];
-      keyspace.readValue(entry, 0, catalog, 0, catalog.length);
-      to.about(RdbWriter.SEARCH_CATALOG, Base64.getEncoder().encodeToString(catalog));
-    }
+    writeIfCatalog(keyspace, entry, length);
     if (its >= Database.COUNT) {
       return; // no client can select it, and no Redis has it
     }
@@ -139,6 +130,19 @@ public final class KeyExport {
             entry,
             new DumpOutput(keyspace, value, unixAhead, more -> true, drain, true, withLinks));
     handOn(length);
+  }
+
+  private void writeIfCatalog(Keyspace keyspace, long entry, int length) {
+    if (Arrays.equals(name, 0, length, CATALOG, 0, CATALOG.length)) {
+      byte[] libraries = new byte[keyspace.valueLength(entry) - CatalogKey.HEADER];
+      keyspace.readValue(entry, CatalogKey.HEADER, libraries, 0, libraries.length);
+      to.write(libraries, 0, libraries.length);
+    }
+    if (SearchKey.is(name, 0, length)) {
+      byte[] catalog = new byte[keyspace.valueLength(entry)];
+      keyspace.readValue(entry, 0, catalog, 0, catalog.length);
+      to.about(RdbWriter.SEARCH_CATALOG, Base64.getEncoder().encodeToString(catalog));
+    }
   }
 
   /** Piece by piece, since it may be longer than the heap. */

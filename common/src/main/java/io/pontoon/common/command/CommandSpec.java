@@ -24,7 +24,7 @@ import java.util.Locale;
  * @param combine how the answers of several groups become one
  * @param across how it is executed when it concerns several groups
  * @param traitBits bit {@code n} stands for the {@link Trait} of ordinal {@code n}
- * @param effects its keyspace event and its counter
+ * @param effects its keyspace event, its counter and its rule for mirrors
  * @param aclCategories without the {@code @}, in Redis's order
  * @param tips Redis's hints to cluster-aware clients
  * @param keySpecs where the keys stand and what is done to them

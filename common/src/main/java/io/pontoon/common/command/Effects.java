@@ -3,17 +3,14 @@ package io.pontoon.common.command;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How a write is reported in keyspace events and statistics: the fields {@code event} and {@code
- * counts} of its row. In the row, {@code event} is the event's name in lower case, or one of the
- * other rules in upper case.
+ * How a write is reported in keyspace events, statistics and a mirror: the fields {@code event},
+ * {@code counts} and {@code mirror} of its row. In the row, {@code event} is the event's name in
+ * lower case, or one of the other rules in upper case.
  *
  * @param event the name for {@link Rule#NAMED}; else empty
  */
 @NullMarked
-public record Effects(Rule rule, String event, Counts counts) {
-  /** The effects of reads and of internal rows. */
-  static final Effects NONE = new Effects(Rule.BY_HANDLER, "", Counts.NONE);
-
+public record Effects(Rule rule, String event, Counts counts, MirrorRule mirror) {
   /** Which keyspace events the changed keys get, in addition to {@code new} and {@code del}. */
   public enum Rule {
     /** The event that the command's row names. */

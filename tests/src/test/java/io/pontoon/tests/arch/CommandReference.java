@@ -33,7 +33,8 @@ final class CommandReference {
     groups.forEach(
         (group, commands) -> {
           text.append("\n## ").append(title(group)).append("\n\n");
-          text.append("| Command | Summary | Since | ACL |\n| --- | --- | --- | --- |\n");
+          text.append("| Command | Summary | Since | ACL | Mirror |\n");
+          text.append("| --- | --- | --- | --- | --- |\n");
           commands.stream().flatMap(CommandReference::forms).forEach(row -> text.append(row(row)));
         });
     return text.toString();
@@ -51,7 +52,8 @@ final class CommandReference {
             "`" + CommandHelp.usage(command) + "`",
             command.summary(),
             command.since().startsWith(OWN_VERSION) ? "Pontoon" : command.since(),
-            String.join(", ", command.aclCategories()))
+            String.join(", ", command.aclCategories()),
+            command.isWrite() ? command.effects().mirror().name().toLowerCase(Locale.ROOT) : "")
         .map(cell -> cell.replace("|", "\\|"))
         .collect(Collectors.joining(" | ", "| ", " |\n"));
   }

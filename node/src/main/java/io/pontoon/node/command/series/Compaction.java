@@ -304,9 +304,13 @@ final class Compaction {
   }
 
   /** {@code operand} is the bits of a value, or the end of a deleted range. */
-  private record Change(int kind, long time, long operand) {}
+  record Change(int kind, long time, long operand) {
+    boolean isDeletion() {
+      return kind == DELETED;
+    }
+  }
 
-  private static List<Change> changes(Args args) {
+  static List<Change> changes(Args args) {
     List<Change> changes = new ArrayList<>();
     for (int i = 2; i < args.count(); i++) {
       for (ByteBuffer in = ByteBuffer.wrap(args.bytes(i)); in.remaining() > 2 * Long.BYTES; ) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The data type of one kind of sketch. */
 @NullMarked
@@ -30,6 +31,13 @@ public final class SketchType implements ModuleDataType {
 
   public static SketchType of(Keyspace keyspace, long entry) {
     return ALL.get(SketchKind.of(keyspace, entry).code);
+  }
+
+  /** The header of a stored cuckoo filter; null for another kind of sketch. */
+  public static @Nullable CuckooHeader cuckooHeader(Keyspace keyspace, long entry) {
+    return SketchKind.of(keyspace, entry) == SketchKind.CUCKOO
+        ? CuckooFilter.header(new SketchValue(keyspace, entry))
+        : null;
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.encoding.StreamId;
 
 /** Ids of a stream's entries as clients write them. Where they are wrong the error is the reply. */
-final class StreamIds {
+public final class StreamIds {
   static final String INVALID = "ERR Invalid stream ID specified as stream command argument";
 
   private static final int LENGTH_MAX = 127;
@@ -26,7 +26,7 @@ final class StreamIds {
   }
 
   /** As {@link #parse}, but that null is no error. */
-  static StreamId parseOrNull(Args args, int i) {
+  public static StreamId parseOrNull(Args args, int i) {
     return parse(args, i, 0, 0);
   }
 

@@ -1,31 +1,48 @@
 package io.pontoon.ops.mirror.follow;
 
-import io.pontoon.common.command.CommandSpec;
-import java.util.Set;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.store.index.ValueType;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** The rules by which a call on a large key becomes commands, so that the key is not sent whole. */
+/** Chooses the rule by which a call on a large key becomes commands. */
 @NullMarked
 final class CallRules {
   /** Repeats on a follower what one call has done to one key. */
   interface Rule {
-    /** Sends the commands. Returns false to have the key sent whole instead. */
-    boolean apply(RecordedCall call);
+    /** Sends the commands, after the call. Returns false to have the key sent whole instead. */
+    boolean send();
   }
 
-  private static final Rule SAME =
-      call -> {
-        call.sendUnchanged();
-        return true;
-      };
-
-  private static final Set<String> SAME_ROWS = Set.of("rpush", "lpush", "sadd", "zadd", "append");
+  static final Rule GIVES_UP = () -> false;
 
   private CallRules() {}
 
-  /** A row's rule; null if its keys are sent whole, or if it holds other commands. */
-  static @Nullable Rule of(CommandSpec row) {
-    return SAME_ROWS.contains(row.name()) ? SAME : null;
+  /** Runs before the call, whose arguments and key type are therefore not checked yet. */
+  static Rule begin(RecordedCall call) {
+    return switch (call.x.spec().effects().mirror()) {
+      case WHOLE, INNER -> GIVES_UP;
+      case SAME -> () -> same(call);
+      case DEADLINE -> () -> true;
+      case FIELDS -> () -> FieldRule.send(call);
+      case SCORES -> () -> SortedSetRules.scores(call);
+      case RANGE -> call.holds(ValueType.SORTED_SET) ? SortedSetRules.range(call) : GIVES_UP;
+      case POP -> PopRules.pop(call);
+      case MOVE -> () -> PopRules.move(call);
+      case ENTRY -> call.holds(ValueType.STREAM) ? new EntryRule(call) : GIVES_UP;
+      case PENDING -> call.holds(ValueType.STREAM) ? new PendingRule(call) : GIVES_UP;
+      case SAMPLE -> call.holds(ValueType.TIME_SERIES) ? new SampleRule(call) : GIVES_UP;
+      case ITEMS -> new ItemRule(call);
+    };
+  }
+
+  /** Gives up on the two forms that Pontoon accepts and other servers refuse. */
+  private static boolean same(RecordedCall call) {
+    Args args = call.x.args;
+    call.sendUnchanged();
+    return switch (call.name()) {
+      case "lrem" -> !args.is(1, Long.toString(Long.MIN_VALUE));
+      case "vadd" -> !args.is(1, "STORED") || call.features.profile().isPontoon();
+      default -> true;
+    };
   }
 }

@@ -92,7 +92,7 @@ final class Changes {
    * another group has commands for it, because the groups' entries are applied in no common order.
    */
   void addCommands(byte[] name, int group, RespWriter commands, long valueBytes) {
-    if (loss != null) {
+    if (loss != null || commands.length() == 0) {
       return;
     }
     Change change = keys.get(ByteBuffer.wrap(name));

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
 import io.pontoon.ops.mirror.FollowerProfile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,6 +101,23 @@ final class FollowerFeatures {
       }
     }
     return true;
+  }
+
+  /** Whether the followers know a command, at least without its newer options. */
+  boolean knows(CommandSpec row) {
+    // Valkey 9 has this command with Redis's syntax, and sets no field's deadline without it.
+    return unknownOptions.containsKey(row.id())
+        || (row.name().equals("hpexpireat") && profile.server().hasFieldExpiry());
+  }
+
+  /**
+   * Whether calls on a value may be forwarded. Documents and suggestions were never compared with a
+   * real module, so only Pontoon gets their calls.
+   */
+  boolean forwardsCallsOn(Keyspace keyspace, long entry) {
+    ValueType type = keyspace.type(entry);
+    return hasTypeOf(keyspace, entry)
+        && (profile.isPontoon() || (type != ValueType.JSON && type != ValueType.SUGGESTIONS));
   }
 
   boolean has(FollowerProfile.ServerModule module) {

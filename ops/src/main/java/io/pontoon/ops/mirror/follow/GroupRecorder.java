@@ -7,6 +7,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.ops.transfer.key.Words;
 import java.nio.ByteBuffer;
@@ -14,10 +15,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Adds the lasting changes of one group to the next batch. */
 @NullMarked
@@ -25,20 +24,11 @@ final class GroupRecorder implements CallRecorder {
   /** A key up to this size is always sent whole. */
   private static final int SMALL_BYTES = 1 << 10;
 
+  /** A dump takes up to so many times the bytes in which a series stores its samples. */
+  private static final int SERIES_DUMP_FACTOR = 8;
+
   /** A FLUSHDB of up to so many keys in a group is sent as deletions. */
   private static final int FLUSHED_KEYS_MAX = 10_000;
-
-  /** A large key of the current call. */
-  private static final class Candidate {
-    final int index;
-    final long deadline;
-    boolean isChanged;
-
-    Candidate(int index, long deadline) {
-      this.index = index;
-      this.deadline = deadline;
-    }
-  }
 
   private final int group;
   private final Keyspace keyspace;
@@ -55,7 +45,10 @@ final class GroupRecorder implements CallRecorder {
   private final Set<Transactions.Id> sent = new HashSet<>();
 
   private final KeyCursor keys = new KeyCursor();
-  private final Map<ByteBuffer, Candidate> candidates = new LinkedHashMap<>();
+
+  /** The current call, once for each of its large keys. */
+  private final Map<ByteBuffer, RecordedCall> candidates = new LinkedHashMap<>();
+
   private boolean mayChangeKeys;
 
   /** Whether the current calls are those of a part in {@link #sent}. */
@@ -93,7 +86,7 @@ final class GroupRecorder implements CallRecorder {
 
   @Override
   public void beforeCall(Execution x) {
-    if (CallRules.of(x.spec()) != null && target().loss() == null) {
+    if (x.spec().effects().mirror().forwards() && target().loss() == null) {
       uncounted(() -> findCandidates(x));
     }
   }
@@ -102,19 +95,35 @@ final class GroupRecorder implements CallRecorder {
     for (keys.reset(x.spec(), x.args); keys.next(); ) {
       int offset = x.args.offset(keys.index());
       int length = x.args.length(keys.index());
-      long entry = keyspace.find(x.args.array(), offset, length, x.now);
-      if (isLarge(entry) && Database.of(x.args.array(), offset, length) < Database.COUNT) {
-        candidates.putIfAbsent(
-            ByteBuffer.wrap(x.args.array(), offset, length),
-            new Candidate(keys.index(), keyspace.expiry().expireAt(entry)));
+      ByteBuffer name = ByteBuffer.wrap(x.args.array(), offset, length);
+      RecordedCall known = candidates.get(name);
+      if (known != null) {
+        known.keyIndexes().add(keys.index());
+      } else if (Database.of(x.args.array(), offset, length) < Database.COUNT
+          && target().takesCommands(name)) {
+        long entry = keyspace.find(x.args.array(), offset, length, x.now);
+        if (isLarge(entry)) {
+          candidates.put(name, RecordedCall.begin(x, keys.index(), entry, features));
+        }
       }
     }
   }
 
   private boolean isLarge(long entry) {
     return entry != Keyspace.ABSENT
-        && keyspace.memory().roughBytes(entry) > SMALL_BYTES
-        && features.hasTypeOf(keyspace, entry);
+        && wholeBytes(entry) > SMALL_BYTES
+        && features.forwardsCallsOn(keyspace, entry);
+  }
+
+  /**
+   * Estimates the cost of sending a value whole. Every series counts as large, because collectors
+   * add one sample to each of many short series, and a dump would repeat all earlier samples.
+   */
+  private long wholeBytes(long entry) {
+    long bytes = keyspace.memory().roughBytes(entry);
+    return keyspace.type(entry) == ValueType.TIME_SERIES
+        ? SMALL_BYTES + SERIES_DUMP_FACTOR * bytes
+        : bytes;
   }
 
   @Override
@@ -124,7 +133,7 @@ final class GroupRecorder implements CallRecorder {
 
   @Override
   public void changed(byte[] name, int offset, int length) {
-    Candidate candidate =
+    RecordedCall candidate =
         candidates.isEmpty() ? null : candidates.get(ByteBuffer.wrap(name, offset, length));
     if (candidate != null) {
       candidate.isChanged = true;
@@ -145,7 +154,7 @@ final class GroupRecorder implements CallRecorder {
     if (candidates.isEmpty()) {
       return;
     }
-    for (Candidate candidate : candidates.values()) {
+    for (RecordedCall candidate : candidates.values()) {
       if (candidate.isChanged) {
         uncounted(() -> record(x, replyAt, candidate));
       }
@@ -153,38 +162,16 @@ final class GroupRecorder implements CallRecorder {
     candidates.clear();
   }
 
-  private void record(Execution x, int replyAt, Candidate candidate) {
-    byte[] name = x.args.bytes(candidate.index);
+  private void record(Execution x, int replyAt, RecordedCall call) {
+    byte[] name = x.args.bytes(call.keyIndex());
     long entry = keyspace.find(name, 0, name.length, x.now);
-    RespWriter commands = null;
-    if (entry != Keyspace.ABSENT
-        && !x.hasErrorAt(replyAt)
-        && target().takesCommands(ByteBuffer.wrap(name))) {
-      commands =
-          commands(
-              new RecordedCall(x, replyAt, candidate.index, entry, features), candidate.deadline);
-    }
+    RespWriter commands =
+        entry == Keyspace.ABSENT || x.hasErrorAt(replyAt) ? null : call.end(replyAt, entry);
     if (commands == null) {
       target().addWhole(name, 0, name.length);
     } else if (!isRepeat) {
-      target().addCommands(name, group, commands, keyspace.memory().roughBytes(entry));
+      target().addCommands(name, group, commands, wholeBytes(entry));
     }
-  }
-
-  /** The commands for a call, or null if its key must be sent whole. */
-  private @Nullable RespWriter commands(RecordedCall call, long deadlineBefore) {
-    Execution x = call.execution();
-    if (!Objects.requireNonNull(CallRules.of(x.spec())).apply(call)) {
-      return null;
-    }
-    long deadline = keyspace.expiry().expireAt(call.entry());
-    if (deadline != deadlineBefore) {
-      call.send(
-          deadline == Keyspace.NO_EXPIRY
-              ? Words.of("PERSIST", call.key())
-              : Words.of("PEXPIREAT", call.key(), BatchWriter.unix(deadline, x.unixAhead())));
-    }
-    return call.commands();
   }
 
   @Override
@@ -201,7 +188,7 @@ final class GroupRecorder implements CallRecorder {
           words.addAll(fields);
           RespWriter command = new RespWriter(128);
           BatchWriter.encode(words, command);
-          target().addCommands(name, group, command, keyspace.memory().roughBytes(entry));
+          target().addCommands(name, group, command, wholeBytes(entry));
         });
   }
 

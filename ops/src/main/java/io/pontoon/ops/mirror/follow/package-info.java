@@ -27,12 +27,17 @@
  *
  * <h2>Forwarding calls</h2>
  *
- * <p>{@code CallRules.of} gives a row's rule. Rows that hold other commands must have none. After a
- * call without an error, the rule runs once for each changed key that was alive and larger than 1
- * KiB before the call, and is still alive. It gets a {@code RecordedCall}, from which it may read
- * the arguments, the reply and the keyspace, and to which it sends commands that name only that
- * key. If it returns false, or sends something that the followers do not know, the key is sent
- * whole. The recorder adds a changed deadline, and deletes expired hash fields.
+ * <p>The column {@code mirror} of the command table names each write's {@code MirrorRule}. A rule
+ * applies to each key that is alive before and after the call, and was larger than 1 KiB or is a
+ * series. It first reads what it needs of the old value. After a call that has changed the key
+ * without an error, it sends commands that name only this key. {@code RecordedCall} adds a changed
+ * deadline, and the recorder deletes expired hash fields. The key is sent whole if the rule gives
+ * up, if the followers lack one of its commands, or if the commands are longer than the value.
+ *
+ * <p>Rules send results rather than calls wherever a follower might compute something else: it has
+ * its own clock, settings, number parser and page boundaries, and it treats overdue fields as
+ * alive. They give up on rare cases instead of modelling them. The times at which consumers were
+ * last seen are not sent, as in Redis.
  *
  * <h2>Limits</h2>
  *

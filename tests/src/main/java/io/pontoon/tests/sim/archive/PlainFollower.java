@@ -132,6 +132,11 @@ final class PlainFollower implements BatchSink, AutoCloseable {
 
   /** Executes a command that must succeed, and returns its reply. */
   String execute(List<byte[]> words) {
+    return execute(words, 0);
+  }
+
+  /** Like {@link #execute(List)}, with the clock at this time for one command. */
+  String execute(List<byte[]> words, long now) {
     String name = Words.keyword(words.getFirst());
     Args args = Args.of(words.subList(1, words.size()));
     if (name.equals("SELECT")) {
@@ -147,8 +152,9 @@ final class PlainFollower implements BatchSink, AutoCloseable {
     IntStream.range(0, named.count()).forEach(i -> x.args.add(named.offset(i), named.length(i)));
     x.reply.truncate(0);
     x.database(database);
-    x.begin(spec, 0, x.seed + 1);
+    x.begin(spec, now, x.seed + 1);
     COMMANDS.run(x);
+    keyspace.clock(0);
     String reply = new String(x.reply.toBytes(), StandardCharsets.ISO_8859_1).strip();
     if (x.hasErrorAt(0)) {
       throw new SimFailure(MirrorWork.DIFFERS, name + " " + args.text(0) + " fails: " + reply);
@@ -206,9 +212,9 @@ final class PlainFollower implements BatchSink, AutoCloseable {
     }
   }
 
-  private record Value(ValueSummary summary, long expireAt) {}
+  record Value(ValueSummary summary, long expireAt) {}
 
-  private static Map<Key, Value> values(RdbInput dump, long cutoff) {
+  static Map<Key, Value> values(RdbInput dump, long cutoff) {
     Map<Key, Value> values = new LinkedHashMap<>();
     Snapshots.read(
         dump,

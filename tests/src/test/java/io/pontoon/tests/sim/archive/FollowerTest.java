@@ -177,7 +177,7 @@ final class FollowerTest {
     for (int i = 0; i < 3_000; i++) {
       archive.write(1, "xadd " + stream + " * f " + LARGE);
     }
-    archive.write(2, "setrange " + two + " 200000 x");
+    archive.write(2, "set " + two + " " + LARGE.repeat(100));
     assertEquals("RESTORE %s 0 … REPLACE ABSTTL; SET %s …".formatted(stream, two), cut());
   }
 
@@ -227,7 +227,7 @@ final class FollowerTest {
 
   @Test
   void aLongScriptIsHiddenUntilItIsCommitted() throws IOException {
-    archive.write(1, "setrange " + one + " 0 y");
+    archive.write(1, "set " + one + " y" + LARGE);
     beginLongScript();
     assertEquals("SET " + one + " …", cut());
     start(FollowerProfile.PONTOON, 1 << 30, 1 << 20);

@@ -51,7 +51,7 @@ final class WrittenArchive {
   final SortedMap<Integer, Long> indexes = new TreeMap<>(Map.of(1, 0L, 2, 0L));
   private final ByteWriter fragments = new ByteWriter(256);
 
-  long time = 1_800_000_000_000L;
+  long time = 1_700_000_000_000L;
   String run = "1".repeat(16);
   int range = 1;
   int version = ClusterVersion.CURRENT;
@@ -73,7 +73,7 @@ final class WrittenArchive {
             lastHash,
             0,
             MessageCodec.encode(map),
-            new ReplaySettings(10_000, 3_600_000, false),
+            new ReplaySettings(1_000_000, 3_600_000, false),
             List.of(parts));
     timeline.put(
         new BaseName(last.sequence(), last.time(), run).manifest(),
@@ -190,7 +190,11 @@ final class WrittenArchive {
   }
 
   private static byte[] encode(CommandSpec spec, Args args) {
+    return encode(spec, 0, args);
+  }
+
+  static byte[] encode(CommandSpec spec, int flags, Args args) {
     byte[] to = new byte[CommandCodec.sizeBound(args)];
-    return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), 0, args));
+    return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, args));
   }
 }

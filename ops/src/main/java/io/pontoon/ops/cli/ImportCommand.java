@@ -165,7 +165,11 @@ final class ImportCommand implements Callable<Integer> {
           "Skip the final comparison. Exit code 0 then only means that no error occurred.")
   private boolean skipsCompare;
 
-  @Option(names = "--compare-only", description = "Compare both sides and write nothing.")
+  @Option(
+      names = "--compare-only",
+      description =
+          "Compare both sides and write nothing. With a mirror, --server names any of its"
+              + " followers, and writes may go on.")
   private boolean onlyCompares;
 
   @Option(

@@ -7,11 +7,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Reads some of a mirror's keys as of its last committed batch, to compare a follower with them.
- * The keys are written as in {@link MirrorState#dump}. Both methods require {@link
+ * The keys are written as in {@link MirrorState#dump}. All methods require {@link
  * MirrorState#isAtCut}, and must be called on the replay thread.
  */
 @NullMarked
 public interface CutReader {
+  /** Names the field that tells a client where to continue after a page of keys. */
+  String NEXT = "pontoon-next";
+
   /**
    * Writes about {@code count} keys. Batches may pass between calls: as with SCAN, a key that
    * exists throughout is written at least once, unless the prefix rules change its slot.
@@ -23,4 +26,10 @@ public interface CutReader {
 
   /** Writes those of these keys that exist. */
   void dumpKeys(int database, List<byte[]> keys, RdbWriter to) throws IOException;
+
+  /** Writes only the function libraries. */
+  void dumpFunctions(RdbWriter to) throws IOException;
+
+  /** Tells for each key whether a follower should have it. */
+  List<Boolean> hasKeys(int database, List<byte[]> keys) throws IOException;
 }

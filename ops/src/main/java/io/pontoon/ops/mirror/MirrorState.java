@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * owned by one thread, and uses no clock.
  */
 @NullMarked
-public interface MirrorState extends AutoCloseable {
+public interface MirrorState extends CutReader, AutoCloseable {
   /**
    * Does the next piece of work: loads a base, or replays the log up to the next cut and commits
    * that cut's batch. Nothing is written to the sink before {@link Status#ready}.

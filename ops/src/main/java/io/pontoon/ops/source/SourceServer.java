@@ -142,7 +142,7 @@ public final class SourceServer implements AutoCloseable {
     return fields(call("INFO", section));
   }
 
-  static Map<String, String> fields(Reply info) {
+  public static Map<String, String> fields(Reply info) {
     Map<String, String> fields = new LinkedHashMap<>();
     for (String line : info.isError() ? List.<String>of() : info.lines()) {
       int colon = line.indexOf(':');

@@ -40,7 +40,7 @@ public final class Comparison {
   private static final int STRIKES = 3;
 
   private static final int ROUND_MILLIS = 100;
-  private static final int SUSPECTS_MAX = 20_000;
+  static final int SUSPECTS_MAX = 20_000;
 
   /** Deadlines may differ by so much: the cluster has a clock of its own. */
   private static final int TOLERANCE_MILLIS = 1_000;
@@ -134,9 +134,11 @@ public final class Comparison {
         KeyReader source = new KeyReader(from, options.retryMillis());
         KeyReader ours = new KeyReader(Source.single(target.place()), options.retryMillis())) {
       if (from.isMirror()) {
-        throw new TransferException(
-            "a mirror cannot be read key by key; save its dump with redis-cli --rdb, and compare"
-                + " that file");
+        try (MirrorReader mirror = new MirrorReader(server.firstMaster(), options.retryMillis());
+            MirrorHold hold = new MirrorHold(mirror, target.place(), options.retryMillis())) {
+          new MirrorComparison(mirror, hold, ours, report, options, messages).run();
+        }
+        return;
       }
       SourceLayout before = SourceLayout.of(from);
       compare(source, ours);

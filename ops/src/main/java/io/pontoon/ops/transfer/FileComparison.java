@@ -35,7 +35,7 @@ final class FileComparison implements Snapshots.Keys {
   /**
    * Hash fields that expire within this time after a batch of comparisons begins are not compared.
    */
-  private static final int MARGIN_MILLIS = 30_000;
+  static final int MARGIN_MILLIS = 30_000;
 
   private static final String CHANGED = "keys that the AOF's commands have changed";
 

@@ -2,7 +2,6 @@ package io.pontoon.ops.mirror.follow;
 
 import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.rdb.RdbWriter;
-import io.pontoon.common.ring.Database;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.command.series.RuleCommands;
 import io.pontoon.node.replica.machine.KeyExport;
@@ -95,14 +94,19 @@ final class CutExport {
   }
 
   /** Returns the number of keys. */
-  long dump(int database, List<byte[]> keys, RdbWriter to) {
+  long dumpNames(List<byte[]> names, RdbWriter to) {
     KeyExport export = KeyExport.forReplica(to);
-    for (byte[] key : keys) {
-      byte[] name = Database.named(database, key);
+    for (byte[] name : names) {
       ReplayedGroup group = cluster.owner(name);
       write(export, group, group.find(name));
     }
     return export.count();
+  }
+
+  boolean has(byte[] name) {
+    ReplayedGroup group = cluster.owner(name);
+    long entry = group.find(name);
+    return entry != Keyspace.ABSENT && features.hasTypeOf(group.keyspace(), entry);
   }
 
   private void write(KeyExport export, ReplayedGroup group, long entry) {

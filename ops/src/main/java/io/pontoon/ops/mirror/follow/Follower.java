@@ -1,9 +1,11 @@
 package io.pontoon.ops.mirror.follow;
 
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.ring.Database;
 import io.pontoon.node.replica.OfflineReplica;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
@@ -13,7 +15,6 @@ import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.archive.restore.BaseFiles;
 import io.pontoon.ops.mirror.BatchSink;
-import io.pontoon.ops.mirror.CutReader;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.MirrorState;
 import io.pontoon.ops.objectstore.StoreException;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of a mirror: it loads a base, follows the log, and begins again when it must. */
 @NullMarked
-public final class Follower implements MirrorState, CutReader {
+public final class Follower implements MirrorState {
   /**
    * After so many polls without a new object, a missing object counts as lost and a skipped cut as
    * the last one. A replicated bucket receives objects out of order, so a hole may still be filled.
@@ -357,7 +358,21 @@ public final class Follower implements MirrorState, CutReader {
 
   @Override
   public void dumpKeys(int database, List<byte[]> keys, RdbWriter to) throws IOException {
-    export(all -> all.dump(database, keys, to));
+    export(all -> all.dumpNames(named(database, keys), to));
+  }
+
+  @Override
+  public void dumpFunctions(RdbWriter to) throws IOException {
+    export(all -> all.dumpNames(List.of(CatalogKey.name()), to));
+  }
+
+  @Override
+  public List<Boolean> hasKeys(int database, List<byte[]> keys) throws IOException {
+    return export(all -> named(database, keys).stream().map(all::has).toList());
+  }
+
+  private static List<byte[]> named(int database, List<byte[]> keys) {
+    return keys.stream().map(key -> Database.named(database, key)).toList();
   }
 
   @Override

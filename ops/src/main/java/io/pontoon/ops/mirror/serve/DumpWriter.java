@@ -71,7 +71,7 @@ final class DumpWriter {
         });
   }
 
-  private Slice write(DumpFile.Keys content) throws IOException {
+  Slice write(DumpFile.Keys content) throws IOException {
     OutputFile file = directory.newDumpFile();
     boolean isComplete = false;
     try (file) {

@@ -18,7 +18,7 @@ final class Feed {
   /** The seconds after which a follower is given up, as by Redis's default repl-timeout. */
   static final int TIMEOUT_TICKS = 60;
 
-  private static final int CHUNK_BYTES = 256 << 10;
+  static final int CHUNK_BYTES = 256 << 10;
 
   /** The states, of which the first three are named as in Redis's INFO. */
   enum State {
@@ -40,6 +40,7 @@ final class Feed {
   private String history = "";
   private long offset;
   private long acknowledged;
+  private long reported = -1;
   private @Nullable Slice dump;
   private long dumpSent;
   private boolean isWriting;
@@ -165,6 +166,7 @@ final class Feed {
   }
 
   void acknowledge(long received) {
+    reported = received <= backlog.end() ? received : -1;
     acknowledged = Math.clamp(received, acknowledged, Math.max(acknowledged, backlog.end()));
   }
 
@@ -181,6 +183,10 @@ final class Feed {
 
   private void send(String text) {
     connection.send(text.getBytes(US_ASCII));
+  }
+
+  boolean isPsync() {
+    return isPsync;
   }
 
   State state() {
@@ -209,6 +215,11 @@ final class Feed {
   /** The offset that the follower is known to have. */
   long confirmed() {
     return isPsync ? acknowledged : offset;
+  }
+
+  /** Its last acknowledgement, or -1. Unlike {@link #confirmed}, a dump does not count. */
+  long reported() {
+    return reported;
   }
 
   int silentSeconds() {

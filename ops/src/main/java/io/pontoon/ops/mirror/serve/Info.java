@@ -134,6 +134,12 @@ final class Info {
               lines.add("mirror_cut_time:" + Times.shown(state.cutTime()));
               lines.add(String.format(Locale.ROOT, "mirror_lag_seconds:%.3f", lag));
             });
+    // An import announces no port, and acknowledges one byte less than its cluster has applied.
+    followers.all().stream()
+        .filter(feed -> feed.isPsync() && feed.options().listeningPort == 0)
+        .mapToLong(feed -> feed.reported() + 1)
+        .min()
+        .ifPresent(offset -> lines.add("mirror_standby_offset:" + offset));
     addText(lines, "mirror_progress:", unready);
     addText(lines, "mirror_store_error:", status.storeProblem);
     addText(lines, "mirror_disk_error:", status.diskProblem);

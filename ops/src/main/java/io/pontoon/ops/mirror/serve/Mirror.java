@@ -122,12 +122,12 @@ public final class Mirror implements Components.Part {
     readers = password != null && guardsMetrics ? password : MetricsServer.Readers.ANYBODY;
     status = new MirrorStatus(metrics, clock, options.memoryLimit);
     replay = new ReplayThread(status, clock);
-    followers =
-        new Followers(loops.next(), status, replay, new DumpWriter(directory, options.server));
+    DumpWriter dumps = new DumpWriter(directory, options.server);
+    followers = new Followers(loops.next(), status, replay, dumps);
     Info info = new Info(followers, status, options.server);
     port =
         new Port(
-            new Commands(followers, status, info, new MirrorSubcommands(replay), password),
+            new Commands(followers, status, info, new MirrorSubcommands(replay, dumps), password),
             options.tls);
     try {
       listener = port.listen(followers.loop(), address);

@@ -65,11 +65,18 @@ final class ReplayThread {
   /** Until this time a replay that is behind runs no tasks, so that they cannot starve it. */
   private long nextTasks;
 
+  /** The beginning and the end of the last {@link #hold}. */
+  private long heldSince;
+
+  private long heldUntil;
+
   ReplayThread(MirrorStatus status, Clock clock) {
     this.status = status;
     this.clock = clock;
     nextPoll = now();
     nextTasks = nextPoll;
+    heldSince = nextPoll;
+    heldUntil = nextPoll;
   }
 
   void start(Source source, BatchWriter sink, Consumer<Throwable> onFailure) {
@@ -96,6 +103,26 @@ final class ReplayThread {
     var _ = queued.result.whenComplete((_, _) -> tasks.remove(queued));
     LockSupport.unpark(thread);
     return queued.result;
+  }
+
+  /**
+   * Keeps the state at its cut for so long, while tasks still run. A hold cannot be extended, and
+   * the replay may then catch up for as long as it was held. Only a task may call this.
+   */
+  void hold(long millis) {
+    if (now() >= heldUntil) {
+      heldSince = now();
+      heldUntil = heldSince + millis;
+      nextPoll = heldUntil;
+    }
+  }
+
+  /** Ends a hold early. Only a task may call this. */
+  void release() {
+    if (now() < heldUntil) {
+      heldUntil = now();
+      nextPoll = heldUntil;
+    }
   }
 
   private void run(Source source, BatchWriter sink, Consumer<Throwable> onFailure) {
@@ -177,7 +204,7 @@ final class ReplayThread {
         queued.run(current);
       }
     }
-    nextTasks = 2 * now() - began;
+    nextTasks = Math.max(2 * now() - began, 2 * heldUntil - heldSince);
     if (!tasks.isEmpty()) {
       LockSupport.unpark(thread); // A task may have used up the permit of a later one.
     }

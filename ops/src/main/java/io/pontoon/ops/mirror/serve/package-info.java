@@ -21,6 +21,7 @@
  * <p>On a full disk the replay waits inside its write. A reset would make every follower load a
  * dump, for which there is no room either.
  *
- * <p>To add a subcommand of {@code MIRROR}, add a row to {@code MirrorSubcommands}.
+ * <p>To add a subcommand of {@code MIRROR}, add a row to {@code MirrorSubcommands}. All but {@code
+ * DEFINITIONS} exist for {@code ops.transfer.MirrorComparison}.
  */
 package io.pontoon.ops.mirror.serve;

@@ -60,14 +60,7 @@ public record Functions(Map<String, byte[]> codes, @Nullable String refusal) {
    */
   public void compareWith(Functions ours, TransferReport report, boolean maySkip) {
     if (refusal != null || ours.refusal != null) {
-      String why =
-          "function libraries were not compared, because FUNCTION LIST fails: "
-              + (refusal == null ? ours.refusal : refusal);
-      if (maySkip) {
-        report.note(why);
-      } else {
-        report.incomplete(why + "; allow +function|list, or pass --skip-unsupported");
-      }
+      (refusal == null ? ours : this).reportRefusal(report, maySkip);
       return;
     }
     codes.forEach(
@@ -78,6 +71,16 @@ public record Functions(Map<String, byte[]> codes, @Nullable String refusal) {
         });
     if (!codes.keySet().containsAll(ours.codes.keySet())) {
       report.note("Pontoon also has function libraries that the source does not");
+    }
+  }
+
+  /** Reports that the libraries were not compared, because this server does not list them. */
+  public void reportRefusal(TransferReport report, boolean maySkip) {
+    String why = "function libraries were not compared, because FUNCTION LIST fails: " + refusal;
+    if (maySkip) {
+      report.note(why);
+    } else {
+      report.incomplete(why + "; allow +function|list, or pass --skip-unsupported");
     }
   }
 }

@@ -62,11 +62,16 @@ final class StreamSummary implements StreamVisitor {
     this.deliveredAt.add(deliveredAt, group, millis, sequence);
   }
 
-  /** Its times are left out, because every poll changes them. */
+  /**
+   * Its times are left out, because every poll changes them. The empty name is left out, because a
+   * dump for an older server invents that consumer for released entries.
+   */
   @Override
   public void consumer(byte[] name, long seenAt, long activeAt) {
     consumer = name;
-    bookkeeping.add("consumer", group, name);
+    if (name.length > 0) {
+      bookkeeping.add("consumer", group, name);
+    }
   }
 
   @Override

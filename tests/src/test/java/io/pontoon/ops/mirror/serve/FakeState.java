@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** A state of strings, whose steps a test supplies. */
 final class FakeState implements MirrorState {
@@ -81,16 +82,61 @@ final class FakeState implements MirrorState {
   @Override
   public long dump(RdbWriter to) throws IOException {
     dumps.incrementAndGet();
-    to.key(245, LIBRARY.getBytes(US_ASCII), 0, LIBRARY.length());
-    to.database(0);
-    keys.forEach(
-        (key, value) -> {
-          to.key(0, key.getBytes(US_ASCII), 0, key.length());
-          to.write(ByteBuffer.allocate(5).put((byte) 0x80).putInt(value.length()).array(), 0, 5);
-          to.write(value.getBytes(US_ASCII), 0, value.length());
-        });
+    dumpFunctions(to);
+    scan(0, keys.size(), to);
     afterDump.run(null);
     return keys.size();
+  }
+
+  @Override
+  public void dumpFunctions(RdbWriter to) {
+    to.key(245, LIBRARY.getBytes(US_ASCII), 0, LIBRARY.length());
+  }
+
+  @Override
+  public long scan(long cursor, int count, RdbWriter to) {
+    List<byte[]> page =
+        keys.keySet().stream()
+            .skip(cursor)
+            .limit(count)
+            .map(key -> key.getBytes(US_ASCII))
+            .toList();
+    dumpKeys(0, page, to);
+    return cursor + count < keys.size() ? cursor + count : 0;
+  }
+
+  @Override
+  public void dumpKeys(int database, List<byte[]> names, RdbWriter to) {
+    to.database(0);
+    for (byte[] name : names) {
+      String value = valueOf(database, name);
+      if (value != null) {
+        to.key(0, name, 0, name.length);
+        to.write(ByteBuffer.allocate(5).put((byte) 0x80).putInt(value.length()).array(), 0, 5);
+        to.write(value.getBytes(US_ASCII), 0, value.length());
+      }
+    }
+  }
+
+  @Override
+  public List<Boolean> hasKeys(int database, List<byte[]> names) {
+    return names.stream().map(name -> valueOf(database, name) != null).toList();
+  }
+
+  private String valueOf(int database, byte[] name) {
+    return database == 0 ? keys.get(new String(name, US_ASCII)) : null;
+  }
+
+  /** Appends to a key at every poll, so that it never stays the same. */
+  void keepAppending(String key) {
+    then(
+        sink -> {
+          keys.merge(key, "x", String::concat);
+          write(sink, "APPEND", key, "x");
+          sink.commit();
+          then(_ -> LockSupport.parkNanos(1_000_000));
+          keepAppending(key);
+        });
   }
 
   @Override

@@ -43,6 +43,26 @@ final class ArchiveTools implements AutoCloseable {
             .toArray(String[]::new));
   }
 
+  /** Starts a command whose output is appended to the {@link #log} of this name. */
+  Process start(String name, String... arguments) {
+    return launcher.start(file(name + ".log"), arguments);
+  }
+
+  String log(String name) {
+    return Processes.read(file(name + ".log"));
+  }
+
+  Path file(String name) {
+    return launcher.dir().resolve(name);
+  }
+
+  /** Runs a line of bash that must succeed. What it starts ends with this object. */
+  String bash(String line) {
+    Processes.Ended ended = launcher.run(Path.of("bash"), "-o", "pipefail", "-c", line);
+    assertEquals(0, ended.exit(), line + ": " + ended.text());
+    return ended.out().strip();
+  }
+
   static String server(Target cluster) {
     return "--server=127.0.0.1:" + cluster.port();
   }

@@ -30,12 +30,12 @@ final class Archiving implements AutoCloseable {
 
   private final Run run;
   private final Cluster cluster;
-  private final String url;
+  final String url;
   private final Path key;
   private final Process process;
 
   /** Starts an archiver on a new prefix, and waits for its first base. */
-  private Archiving(Run run, Cluster cluster) throws Exception {
+  Archiving(Run run, Cluster cluster) throws Exception {
     this.run = run;
     this.cluster = cluster;
     Path own = Files.createTempDirectory(run.directory, "archive");
@@ -48,7 +48,7 @@ final class Archiving implements AutoCloseable {
     Run.require("the first base", 200, () -> info("state").equals("running"));
   }
 
-  private ProcessBuilder command(String... words) {
+  ProcessBuilder command(String... words) {
     List<String> line = new ArrayList<>(List.of(run.launcher));
     line.addAll(List.of(words));
     line.add("--archive.key-file=" + key);
@@ -75,7 +75,7 @@ final class Archiving implements AutoCloseable {
     return lags;
   }
 
-  private void catchUp() throws Exception {
+  void catchUp() throws Exception {
     double began = Run.seconds();
     Run.require(
         "the archive is current",

@@ -64,13 +64,8 @@ final class NewerTypes {
 
   private static void measure(Run run) throws Exception {
     Map<String, Row> rows = rows();
-    if (!run.text("rows").isEmpty()) {
-      List<String> chosen = List.of(run.text("rows").strip().split("[ ,]+", -1));
-      if (!rows.keySet().containsAll(chosen)) {
-        run.fail("the rows are " + rows.keySet());
-        return;
-      }
-      rows.keySet().retainAll(chosen);
+    if (!run.keepNamedRows(rows.keySet())) {
+      return;
     }
     run.print("| Measure | result | target | |\n| --- | --- | --- | --- |");
     try (Cluster cluster = new Cluster(run, "", "--nodes", "3", "--shards", "6")) {

@@ -79,6 +79,7 @@ final class Workloads {
           Search.WORKLOAD,
           Everyday.WORKLOAD,
           Import.WORKLOAD,
+          Mirroring.WORKLOAD,
           Failover.WORKLOAD,
           Detection.WORKLOAD,
           Reads.WORKLOAD,

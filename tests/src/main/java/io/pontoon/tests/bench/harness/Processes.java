@@ -29,7 +29,7 @@ public final class Processes {
   }
 
   /** Starts a server and returns when its output contains {@code line}. */
-  static Process start(ProcessBuilder builder, Path log, String line) throws Exception {
+  public static Process start(ProcessBuilder builder, Path log, String line) throws Exception {
     Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     Run.await(600, 20, () -> !process.isAlive() || Files.readString(log).contains(line));
     if (!Files.readString(log).contains(line)) {

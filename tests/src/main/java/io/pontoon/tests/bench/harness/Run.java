@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
@@ -65,6 +66,19 @@ public final class Run {
 
   public int scaled(int amount) {
     return (int) Math.max(1, amount * decimal("scale"));
+  }
+
+  /** Removes the rows that {@code --rows} leaves out. Fails the run if it names an unknown one. */
+  public boolean keepNamedRows(Set<String> rows) {
+    if (!text("rows").isEmpty()) {
+      List<String> chosen = List.of(text("rows").strip().split("[ ,]+", -1));
+      if (!rows.containsAll(chosen)) {
+        fail("the rows are " + rows);
+        return false;
+      }
+      rows.retainAll(chosen);
+    }
+    return true;
   }
 
   /** Prints a result. */

@@ -3,7 +3,7 @@ groups:
 - name: pontoon
   rules:
   - alert: PontoonClusterDown
-    expr: (group by (namespace, service, cluster) (last_over_time(pontoon_raft_groups[24h]) or last_over_time(pontoon_build_info[24h]))) unless on (namespace, service, cluster) (pontoon_raft_groups)
+    expr: (group by (namespace, service, cluster) (last_over_time(pontoon_raft_groups[24h]) or last_over_time(pontoon_build_info{process!~"mirror.*"}[24h]))) unless on (namespace, service, cluster) (pontoon_raft_groups)
     for: 1m
     labels:
       severity: critical
@@ -21,7 +21,7 @@ groups:
       runbook_url: http://localhost:3000/d/pontoon-runbooks/ClusterDown?viewPanel=51175
       runbook: ops/docs/runbooks/ClusterDown.md
   - alert: PontoonRoutersDown
-    expr: ((group by (namespace, service, cluster) (last_over_time(pontoon_build_info{process!~"node.*"}[24h]))) unless on (namespace, service, cluster) (count by (namespace, service, cluster) (pontoon_build_info{process!~"node.*"}))) and on (namespace, service, cluster) (count by (namespace, service, cluster) (group by (namespace, service, cluster, node) (pontoon_raft_groups)))
+    expr: ((group by (namespace, service, cluster) (last_over_time(pontoon_build_info{process!~"(node|mirror).*"}[24h]))) unless on (namespace, service, cluster) (count by (namespace, service, cluster) (pontoon_build_info{process!~"(node|mirror).*"}))) and on (namespace, service, cluster) (count by (namespace, service, cluster) (group by (namespace, service, cluster, node) (pontoon_raft_groups)))
     for: 1m
     labels:
       severity: critical
@@ -57,7 +57,7 @@ groups:
       runbook_url: http://localhost:3000/d/pontoon-runbooks/NextFailureStops?viewPanel=62978
       runbook: ops/docs/runbooks/NextFailureStops.md
   - alert: PontoonElections
-    expr: ((sum by (namespace, service, cluster) (increase(pontoon_raft_elections_total[15m])) / clamp_min(sum by (namespace, service, cluster) (pontoon_raft_groups_led), 1)) > 3) and on (namespace, service, cluster) ((time() - max by (namespace, service, cluster) (process_start_time_seconds{process=~"(node|router)[0-9]+|dev"})) > 1200)
+    expr: ((sum by (namespace, service, cluster) (increase(pontoon_raft_elections_total[15m])) / clamp_min(sum by (namespace, service, cluster) (pontoon_raft_groups_led), 1)) > 3) and on (namespace, service, cluster) ((time() - max by (namespace, service, cluster) (process_start_time_seconds{process=~"(node|router|mirror)[0-9]+|dev"})) > 1200)
     for: 5m
     labels:
       severity: warning
@@ -75,7 +75,7 @@ groups:
       runbook_url: http://localhost:3000/d/pontoon-runbooks/NodeDown?viewPanel=52293
       runbook: ops/docs/runbooks/NodeDown.md
   - alert: PontoonRestarts
-    expr: (changes(process_start_time_seconds{process=~"(node|router)[0-9]+|dev"}[15m])) >= 3
+    expr: (changes(process_start_time_seconds{process=~"(node|router|mirror)[0-9]+|dev"}[15m])) >= 3
     labels:
       severity: warning
     annotations:
@@ -330,6 +330,15 @@ groups:
       summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} should be archived, but its archiver has not started.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiverMissing?viewPanel=276
       runbook: ops/docs/runbooks/ArchiverMissing.md
+  - alert: PontoonMirrorBehind
+    expr: group by (namespace, service, cluster, mirror) ((last_over_time(pontoon_mirror_ready[24h])) unless on (namespace, service, cluster, mirror) (pontoon_mirror_ready)) * 1 or group by (namespace, service, cluster, mirror) (pontoon_mirror_disk_full > 0 or increase(pontoon_mirror_dump_errors_total[2m]) > 0) * 2 or group by (namespace, service, cluster, mirror) ((max by (namespace, service, cluster, mirror) (max_over_time(pontoon_mirror_ready[1h])) == 0) and on (namespace, service, cluster, mirror) (last_over_time(pontoon_mirror_ready[24h] offset 1h))) * 3 or group by (namespace, service, cluster, mirror) (pontoon_mirror_lag_seconds > 120 and pontoon_mirror_ready == 1) * 4
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: The mirror of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} {{ if eq $value 1.0 }}is down or cannot be scraped{{ else if eq $value 2.0 }}is out of disk{{ else if eq $value 3.0 }}has been loading for over an hour{{ else }}is more than two minutes behind{{ end }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/MirrorBehind?viewPanel=57994
+      runbook: ops/docs/runbooks/MirrorBehind.md
   - alert: PontoonCertificateEnds
     expr: (min by (namespace, service, cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 86400
     for: 10m

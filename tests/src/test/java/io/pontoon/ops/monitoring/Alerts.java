@@ -1,6 +1,7 @@
 package io.pontoon.ops.monitoring;
 
 import static io.pontoon.ops.monitoring.PromQl.CLUSTER;
+import static io.pontoon.ops.monitoring.PromQl.MIRROR;
 import static io.pontoon.ops.monitoring.PromQl.NODE;
 import static io.pontoon.ops.monitoring.PromQl.count;
 import static io.pontoon.ops.monitoring.PromQl.max;
@@ -59,6 +60,7 @@ final class Alerts {
     alerts.versions();
     alerts.backups();
     alerts.archive();
+    alerts.mirror();
     alerts.security();
     return List.copyOf(alerts.all);
   }
@@ -433,6 +435,42 @@ final class Alerts {
             "and",
             newest.formatted(failed) + " >= " + newest.formatted(starts)),
         List.of(enabled));
+  }
+
+  /**
+   * The alert's value names the cause. A label would restart the wait whenever the cause changes,
+   * as it does for a mirror that keeps failing while it loads.
+   */
+  private void mirror() {
+    String ready = Q.gauge(MetricName.MIRROR_READY);
+    String lag = Q.gauge(MetricName.MIRROR_LAG);
+    String diskFull = Q.gauge(MetricName.MIRROR_DISK_FULL);
+    String dumpErrors = Q.increase(MetricName.MIRROR_DUMP_ERRORS, window(2));
+    String wasReady = "max_over_time(" + Q.over(MetricName.MIRROR_READY, window(60)) + ")";
+    String isOld =
+        "last_over_time(%s offset %s)"
+            .formatted(Q.over(MetricName.MIRROR_READY, window(DAY)), window(60));
+    List<String> causes =
+        List.of(
+            on(MIRROR, health.mirrors(), "unless", ready),
+            diskFull + " > 0 or " + dumpErrors + " > 0",
+            on(MIRROR, max(MIRROR, wasReady) + " == 0", "and", isOld),
+            lag + " > " + Health.MIRROR_LAG_SECONDS + " and " + ready + " == 1");
+    List<String> numbered = new ArrayList<>();
+    for (String cause : causes) {
+      numbered.add(PromQl.group(MIRROR, cause) + " * " + (numbered.size() + 1));
+    }
+    warning(
+        "MirrorBehind",
+        5,
+        new Condition(
+            String.join(" or ", numbered), List.of(ready, lag, diskFull, dumpErrors, wasReady)),
+        "The mirror of cluster "
+            + NAME
+            + " {{ if eq $value 1.0 }}is down or cannot be scraped"
+            + "{{ else if eq $value 2.0 }}is out of disk"
+            + "{{ else if eq $value 3.0 }}has been loading for over an hour"
+            + "{{ else }}is more than two minutes behind{{ end }}.");
   }
 
   /** A certificate's days are not shortened for tests: its end is no time that they could set. */

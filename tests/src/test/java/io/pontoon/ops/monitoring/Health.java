@@ -33,11 +33,18 @@ record Health(PromQl q, String history) {
   static final double FSYNC_SLOW_SECONDS = Syncs.SLOW_MILLIS / 1e3;
   static final double FSYNC_CRITICAL_SECONDS = Syncs.VERY_SLOW_MILLIS / 1e3;
 
-  private static final String NOT_A_NODE = "process!~\"node.*\"";
+  /** An idle archive has a new cut only once a minute. */
+  static final int MIRROR_LAG_SECONDS = 120;
+
+  private static final String ROUTERS = "process!~\"(node|mirror).*\"";
+
+  /** A mirror may run where its cluster is not scraped. */
+  private static final String NOT_A_MIRROR = "process!~\"mirror.*\"";
 
   /** A query that returns 1 for each cluster that was scraped during the last {@code history}. */
   String clusters() {
-    return group(CLUSTER, seen(MetricName.GROUPS) + " or " + seen(MetricName.BUILD_INFO));
+    return group(
+        CLUSTER, seen(MetricName.GROUPS) + " or " + seen(MetricName.BUILD_INFO, NOT_A_MIRROR));
   }
 
   private String seen(MetricName name, String... matchers) {
@@ -93,7 +100,7 @@ record Health(PromQl q, String history) {
   }
 
   String routerCount() {
-    return count(CLUSTER, q.gauge(MetricName.BUILD_INFO, NOT_A_NODE));
+    return count(CLUSTER, q.gauge(MetricName.BUILD_INFO, ROUTERS));
   }
 
   /**
@@ -101,7 +108,12 @@ record Health(PromQl q, String history) {
    */
   String routersDown() {
     return on(
-        CLUSTER, group(CLUSTER, seen(MetricName.BUILD_INFO, NOT_A_NODE)), "unless", routerCount());
+        CLUSTER, group(CLUSTER, seen(MetricName.BUILD_INFO, ROUTERS)), "unless", routerCount());
+  }
+
+  /** For each mirror that was scraped during the last {@code history}, its last readiness. */
+  String mirrors() {
+    return seen(MetricName.MIRROR_READY);
   }
 
   /** For each cluster, the nodes that know no leader for one of their groups. */

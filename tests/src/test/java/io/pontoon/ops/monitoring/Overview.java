@@ -5,6 +5,7 @@ import static io.pontoon.ops.monitoring.Panel.NODE_NAME;
 import static io.pontoon.ops.monitoring.Panel.SITE;
 import static io.pontoon.ops.monitoring.Panel.graph;
 import static io.pontoon.ops.monitoring.PromQl.CLUSTER;
+import static io.pontoon.ops.monitoring.PromQl.MIRROR;
 import static io.pontoon.ops.monitoring.PromQl.NODE;
 import static io.pontoon.ops.monitoring.PromQl.count;
 import static io.pontoon.ops.monitoring.PromQl.group;
@@ -125,6 +126,7 @@ final class Overview {
                 history(),
                 backups(),
                 archive(),
+                mirror(),
                 search())
             .flatMap(List::stream)
             .toList(),
@@ -427,6 +429,41 @@ final class Overview {
                     Unit.SECONDS,
                     "Writes wait briefly while all groups agree on a restorable point.")
                 .with(Q.quantile(0.99, MetricName.ARCHIVE_HOLD, WINDOW, CLUSTER), SITE))
+        .map(panel -> panel.wide(6))
+        .toList();
+  }
+
+  private static List<Panel> mirror() {
+    String name = SITE + " mirror {{mirror}}";
+    return Stream.of(
+            graph(
+                    "Mirror lag",
+                    Unit.SECONDS,
+                    "Age of the last replayed cut; up to a minute without writes. The row is empty"
+                        + " without a mirror.")
+                .with(max(MIRROR, Q.gauge(MetricName.MIRROR_LAG)), name)
+                .scaled(Scale.of(GREEN).from(Health.MIRROR_LAG_SECONDS, ORANGE)),
+            graph(
+                    "Mirror followers and resets",
+                    Unit.COUNT,
+                    "Resets are those of the preceding hour. After one, all followers load a dump.")
+                .with(max(MIRROR, Q.gauge(MetricName.MIRROR_FOLLOWERS)), name + " followers")
+                .with(max(MIRROR, Q.increase(MetricName.MIRROR_RESETS, "1h")), name + " resets"),
+            graph(
+                    "Mirror backlog",
+                    Unit.BYTES,
+                    "A follower that falls out of the backlog must load a dump.")
+                .with(max(MIRROR, Q.gauge(MetricName.MIRROR_BACKLOG)), name + " backlog")
+                .with(
+                    max(MIRROR, Q.gauge(MetricName.MIRROR_FOLLOWER_LAG)),
+                    name + " slowest follower"),
+            graph("Mirror memory use", Unit.SHARE, "The mirror stops when its data reaches 100 %.")
+                .with(
+                    max(MIRROR, Q.gauge(MetricName.MIRROR_MEMORY))
+                        + " / "
+                        + max(MIRROR, Q.gauge(MetricName.MIRROR_MEMORY_LIMIT)),
+                    name)
+                .scaled(Dashboards.MEMORY_USED))
         .map(panel -> panel.wide(6))
         .toList();
   }

@@ -25,8 +25,11 @@ final class PromQl {
 
   static final String NODE = CLUSTER + ", node";
 
+  /** A mirror is named by its port, which outlasts its pods. */
+  static final String MIRROR = CLUSTER + ", mirror";
+
   /** Other programs export {@code process_*} and {@code jvm_*} too, but without these labels. */
-  private static final String OWN_PROCESS = "process=~\"(node|router)[0-9]+|dev\"";
+  private static final String OWN_PROCESS = "process=~\"(node|router|mirror)[0-9]+|dev\"";
 
   private static final Pattern MATCHER = Pattern.compile("([a-z_]+)(=|!=|=~|!~)\"[^\"]*\"");
 

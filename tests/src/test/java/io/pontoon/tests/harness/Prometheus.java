@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -66,11 +67,12 @@ public final class Prometheus implements AutoCloseable {
     Await.until(() -> "Prometheus is ready\n" + logs(), Await.PATIENCE, this::isReady);
   }
 
-  /** From now on it scrapes those that the cluster has now; it notices within seconds. */
-  public void scrape(TestCluster cluster) {
+  /** Scrapes the cluster's current processes and these local ports, within seconds. */
+  public void scrape(TestCluster cluster, int... morePorts) {
     String targets =
-        cluster.members().stream()
-            .map(member -> "'127.0.0.1:" + cluster.metricsPort(member) + "'")
+        IntStream.concat(
+                cluster.members().stream().mapToInt(cluster::metricsPort), IntStream.of(morePorts))
+            .mapToObj(metrics -> "'127.0.0.1:" + metrics + "'")
             .collect(Collectors.joining(", "));
     write("targets.yaml", "- targets: [" + targets + "]\n");
   }

@@ -14,7 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class AlertRulesTest {
   @ParameterizedTest
-  @ValueSource(strings = {"alerts-test.yaml", "alerts-days-test.yaml", "alerts-archive-test.yaml"})
+  @ValueSource(
+      strings = {
+        "alerts-test.yaml",
+        "alerts-days-test.yaml",
+        "alerts-archive-test.yaml",
+        "alerts-mirror-test.yaml"
+      })
   @Tag("long")
   void promtoolAcceptsThemAndTheyFireAsTheyShould(String name, @TempDir Path dir)
       throws IOException {

@@ -149,6 +149,7 @@ class OutageTest {
 
   @Test
   void allRoutersDown() throws IOException {
+    series.put("pontoon_build_info{" + BROKEN + ",process=\"mirror6390\"}", "1x10");
     stop("router");
     verdict("Yes: all routers down", "RoutersDown", "red");
     alerts("RoutersDown");

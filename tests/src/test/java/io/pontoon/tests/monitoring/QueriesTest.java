@@ -4,6 +4,8 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.monitoring.AlertRules;
 import io.pontoon.ops.monitoring.GrafanaFiles;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.MirrorProcess;
+import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Prometheus;
 import io.pontoon.tests.harness.TestCluster;
 import java.util.LinkedHashSet;
@@ -22,12 +24,16 @@ class QueriesTest {
   private static final String WINDOW = "1m";
 
   @Test
-  void everyQueryHasAnAnswerWhileClientsWorkAndANodeRestarts() {
+  void everyQueryHasAnAnswerWhileClientsWorkAndANodeRestarts() throws Exception {
     try (TestCluster cluster =
             TestCluster.start(
                 3, 4, "--set", "memory.max=256mb", "--set", "raft.checksum-every=1s");
         Prometheus prometheus = new Prometheus(cluster, AlertRules.yaml(SPEED), "500ms");
+        MirrorProcess mirror = new MirrorProcess();
         RespConnection client = cluster.connect()) {
+      int mirrorMetrics = Places.freePort();
+      mirror.start("--metrics.port=" + mirrorMetrics);
+      prometheus.scrape(cluster, mirrorMetrics);
       Set<String> unanswered = new LinkedHashSet<>(AlertRules.values(SPEED));
       unanswered.addAll(GrafanaFiles.queries(WINDOW));
       cluster.backUp();

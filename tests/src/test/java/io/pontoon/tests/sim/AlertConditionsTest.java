@@ -36,6 +36,8 @@ final class AlertConditionsTest {
         .results()
         // Only Kubernetes knows the state of its Jobs and Deployments.
         .filter(rule -> !rule.group(2).contains("kube_"))
+        // Nodes and routers know nothing of mirrors.
+        .filter(rule -> !rule.group(2).contains("pontoon_mirror_"))
         .forEach(rule -> alerts.add(rule.group(1) + " " + rule.group(3)));
     Set<String> rows = new TreeSet<>(Set.of(NO_ROUTER));
     AlertConditions.ROWS.forEach(row -> rows.add(row.alert()));

@@ -35,6 +35,11 @@ class CommandTreeTest {
           cluster start --log-level loud | --log-level: 'loud' is not allowed
           bench -operations set,put      | --operations: 'put' is not one of set, get, scan
           backup f --server redis://a/1  | --server: this command cannot select a database
+          mirror --for redis             | --for: 'redis' is not a server from 7.0 on
+          mirror --for redis-6.2         | --for: 'redis-6.2' is not a server from 7.0 on
+          mirror --modules json          | --modules needs --for
+          mirror --for redis-8.8 --modules json,graph | --modules: 'graph' is not json, bloom,
+          mirror --fro redis-8.8         | unknown option '--fro'
           """)
   void badInputGetsOneLine(String typed, String message) {
     assertNotEquals(0, execute(typed));

@@ -128,6 +128,7 @@ rbac: {create: true}
 networkPolicy:
   enabled: false
   clients: [] # who may reach the routers, as peers of a NetworkPolicy; empty: everybody
+  followers: [] # who may reach the mirror; empty: the clients
   monitoring: [] # who may read /metrics, in other namespaces too; empty: everybody
   extraIngress: []
 
@@ -177,6 +178,25 @@ archive:
   extraEnv: []
   extraVolumes: []
   extraVolumeMounts: []
+
+# A Deployment that follows an archive and acts as a Redis master on port 6390. It has the certificate of tls.clients.
+mirror:
+  enabled: false
+  passwordSecret: "" # required; with the key "password"
+  for: "" # the followers' version, such as redis-8.8 or valkey-9.1; empty: Pontoon
+  modules: [] # their modules: json, bloom, timeseries, search
+  skipUnsupported: false
+  timeline: "" # needed if the archive has several
+  archive: {} # values that replace those of archive, for another cluster's: {url: …, config: …, credentialsSecret: …, keySecret: …}
+  standalone: false # true: the release has no nodes or routers
+  resources: {} # empty: nodes.resources. The mirror holds all data of the cluster
+  persistence: {enabled: true, size: 16Gi, storageClass: ""} # for the backlog and dumps; not enabled: an emptyDir
+  service: {type: ClusterIP, annotations: {}, loadBalancerSourceRanges: []}
+  nodeSelector: {}
+  tolerations: []
+  extraEnv: [] # further settings, such as PONTOON_MIRROR_BACKLOG_MAX
+  # Replaces this release's keys with the mirror's, and keeps them current. The Secret has the user's password under the key "password".
+  standby: {enabled: false, user: standby, passwordSecret: "", resources: {}}
 
 # A Job that restores into an empty cluster, if file, timeline, at or beforeFlush is set.
 restore:

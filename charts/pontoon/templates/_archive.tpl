@@ -1,13 +1,17 @@
 {{/*
 The pod template of the archiver, a verification or a restore from the archive. Takes root, component, args, and "replays" if it
 replays logs, which needs a node's memory and scratch space. With "connects", the routers' address and the login follow the arguments.
+The mirror's pods also give "options" in the place of the archive's values, "container" (more fields, as YAML) and "claim" (for /data).
 Values may be missing: "helm upgrade --reuse-values" does not add the defaults of a newer chart.
 */}}
 {{- define "pontoon.archivePod" -}}
 {{- $ := .root }}
-{{- $o := $.Values.archive | default dict }}
+{{- $o := .options | default $.Values.archive | default dict }}
 {{- $access := .connects | ternary (include "pontoon.access" $ | fromJson) (dict "args" list "mounts" list "volumes" list) }}
-{{- $env := list (dict "name" "PONTOON_ARCHIVE_URL" "value" ($o.url | default "" | replace "$" "$$")) }}
+{{- $env := list }}
+{{- with $o.url }}
+{{- $env = list (dict "name" "PONTOON_ARCHIVE_URL" "value" (replace "$" "$$" .)) }}
+{{- end }}
 {{- range $name, $value := $o.config }}
 {{- $variable := printf "PONTOON_ARCHIVE_%s" (trimPrefix "archive." $name | upper | replace "-" "_") }}
 {{- $env = append $env (dict "name" $variable "value" (include "pontoon.text" $value | replace "$" "$$")) }}
@@ -51,10 +55,14 @@ spec:
       {{- with $o.credentialsSecret }}
       envFrom: [{secretRef: {name: {{ quote . }}}}]
       {{- end }}
+      {{- with .container }}
+      {{- . | nindent 6 }}
+      {{- end }}
       resources: {{ toJson $resources }}
       securityContext: {{ toJson $.Values.nodes.securityContext }}
       volumeMounts: {{ toJson $mounts }}
-  volumes: {{ append $volumes (dict "name" "data" "emptyDir" $scratch) | toJson }}
+  {{- $data := empty .claim | ternary (dict "emptyDir" $scratch) (dict "persistentVolumeClaim" (dict "claimName" .claim)) }}
+  volumes: {{ append $volumes (set $data "name" "data") | toJson }}
 {{- end }}
 
 {{/* "true" if the values ask for a restore from the archive. */}}

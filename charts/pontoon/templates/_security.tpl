@@ -22,7 +22,7 @@ The Secret that holds the peer secret; empty without one. An upgrade adds none, 
 {{- end }}
 
 {{/*
-The variables, mounts and volumes that give a node or router its users and certificates, as JSON. Takes root, component.
+The variables, mounts and volumes that give a node, router or mirror its users and certificates, as JSON. Takes root, component.
 Whole directories are mounted: a file mounted by subPath would never be updated.
 */}}
 {{- define "pontoon.security" -}}
@@ -30,7 +30,7 @@ Whole directories are mounted: a file mounted by subPath would never be updated.
 {{- $env := list }}
 {{- $mounts := list }}
 {{- $volumes := list }}
-{{- range $use := eq .component "router" | ternary (list "clients" "peers") (list "peers") }}
+{{- range $use := get (dict "router" (list "clients" "peers") "node" (list "peers") "mirror" (list "clients")) .component }}
 {{- with include "pontoon.tlsSecret" (dict "root" $ "use" $use) }}
 {{- $path := printf "/etc/pontoon/tls/%s" $use }}
 {{- $files := dict "CERT" "tls.crt" "KEY" "tls.key" }}
@@ -44,6 +44,7 @@ Whole directories are mounted: a file mounted by subPath would never be updated.
 {{- $volumes = append $volumes (dict "name" (printf "tls-%s" $use) "secret" (dict "secretName" .)) }}
 {{- end }}
 {{- end }}
+{{- if ne .component "mirror" }}
 {{- with include "pontoon.peerSecret" $ }}
 {{- $env = append $env (dict "name" "PONTOON_CLUSTER_SECRET_FILE" "value" "/etc/pontoon/peers/secret") }}
 {{- $mounts = append $mounts (dict "name" "peer-secret" "mountPath" "/etc/pontoon/peers" "readOnly" true) }}
@@ -54,6 +55,7 @@ Whole directories are mounted: a file mounted by subPath would never be updated.
 {{- $env = append $env (dict "name" "PONTOON_ACLFILE" "value" "/etc/pontoon/auth/users.acl") }}
 {{- $mounts = append $mounts (dict "name" "auth" "mountPath" "/etc/pontoon/auth" "readOnly" true) }}
 {{- $volumes = append $volumes (dict "name" "auth" "secret" (dict "secretName" .existingSecret "items" (list (dict "key" .aclKey "path" "users.acl")))) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- dict "env" $env "mounts" $mounts "volumes" $volumes | toJson }}

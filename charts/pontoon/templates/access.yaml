@@ -1,3 +1,4 @@
+{{- if not (include "pontoon.onlyMirror" .) }}
 {{- $name := include "pontoon.fullname" . }}
 {{- $all := dict "root" $ "component" "node" "name" $name }}
 {{- if .Values.serviceAccount.create }}
@@ -26,4 +27,5 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects:
   - {kind: ServiceAccount, name: {{ include "pontoon.account" . }}, namespace: {{ .Release.Namespace | quote }}}
+{{- end }}
 {{- end }}

@@ -20,8 +20,12 @@ spec:
   dnsNames: [{{ get $.Values.config "tls.peers.name" | default "pontoon-peer" | quote }}]
   usages: [digital signature, server auth, client auth]
   {{- else }}
-  {{- $inNamespace := printf "%s.%s" $service $.Release.Namespace }}
-  dnsNames: {{ concat (list $service $inNamespace (printf "%s.svc" $inNamespace) (printf "%s.svc.%s" $inNamespace $.Values.clusterDomain)) $o.certManager.dnsNames (list (include "pontoon.sentinelHosts" $) | compact) | toJson }}
+  {{- $names := list }}
+  {{- range empty ($.Values.mirror | default dict).enabled | ternary (list $service) (list $service (printf "%s-mirror" $service)) }}
+  {{- $inNamespace := printf "%s.%s" . $.Release.Namespace }}
+  {{- $names = concat $names (list . $inNamespace (printf "%s.svc" $inNamespace) (printf "%s.svc.%s" $inNamespace $.Values.clusterDomain)) }}
+  {{- end }}
+  dnsNames: {{ concat $names $o.certManager.dnsNames (list (include "pontoon.sentinelHosts" $) | compact) | toJson }}
   usages: [digital signature, server auth]
   {{- end }}
 {{- end }}

@@ -5,7 +5,7 @@ kind: Service
 metadata:
   {{- include "pontoon.metadata" $metrics | nindent 2 }}
 spec:
-  # Scrapes each node and router pod separately, and only once.
+  # Scrapes each node, router and mirror pod separately, and only once.
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
@@ -47,6 +47,13 @@ metadata:
 spec:
   groups:
     {{- $disabled := .disabled }}
+    {{- $hasMirror := ($.Values.mirror | default dict).enabled }}
+    {{- if and $.Values.metrics.serviceMonitor.enabled (not $hasMirror) }}
+    {{- /* A mirror that was turned off would otherwise count as down for a day. */}}
+    {{- $disabled = append ($disabled | default list) "PontoonMirrorBehind" }}
+    {{- else if include "pontoon.onlyMirror" $ }}
+    {{- $disabled = append ($disabled | default list) "PontoonClusterDown" }}
+    {{- end }}
     {{- $runbooks := .runbookBaseUrl | default "" | trimSuffix "/" }}
     {{- $grafana := $.Values.metrics.grafanaUrl | default "http://localhost:3000" | trimSuffix "/" }}
     {{- $thresholds := dict "PontoonSlow" .thresholds.latencySeconds "PontoonBackupOld" .thresholds.backupAgeSeconds "PontoonArchiveBaseOld" .thresholds.archiveBaseAgeSeconds }}
@@ -62,6 +69,11 @@ spec:
         {{- if and (eq .alert "PontoonArchiverMissing") ($.Values.archive | default dict).enabled }}
         {{- /* The chart knows that this release has an archiver, so the rule needs no kube-state-metrics. */}}
         {{- $_ := set . "expr" (regexReplaceAll " and on .*" .expr "") }}
+        {{- end }}
+        {{- if and (eq .alert "PontoonMirrorBehind") $hasMirror }}
+        {{- /* A mirror that fails at every start is never scraped. */}}
+        {{- $cluster := get $.Values.config "cluster.name" | default "pontoon" | toString }}
+        {{- $_ := set . "expr" (printf "(%s) or on () absent(pontoon_mirror_ready{cluster=%q})" .expr $cluster) }}
         {{- end }}
         {{- if $.Values.metrics.serviceMonitor.enabled }}
         {{- /* Each release's rules select its own series, by the labels that its ServiceMonitor adds. */}}

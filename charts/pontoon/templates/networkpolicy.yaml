@@ -1,4 +1,4 @@
-{{- if .Values.networkPolicy.enabled }}
+{{- if and .Values.networkPolicy.enabled (not (include "pontoon.onlyMirror" .)) }}
 {{- $name := include "pontoon.fullname" . }}
 {{- $node := dict "root" $ "component" "node" "name" (printf "%s-nodes" $name) }}
 {{- $router := dict "root" $ "component" "router" "name" (printf "%s-routers" $name) }}
@@ -34,20 +34,23 @@ spec:
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}
-        {{- range list "test" "backup" "restore" "archiver" }}
+        {{- range concat (list "test" "backup" "restore" "archiver") (dig "standby" "enabled" false ($.Values.mirror | default dict) | ternary (list "standby") list) }}
         - podSelector:
             matchLabels:
               {{- include "pontoon.selector" (dict "root" $ "component" .) | nindent 14 }}
         {{- end }}
       {{- end }}
     {{- end }}
-    - ports: [{port: http}]
-      {{- with $.Values.networkPolicy.monitoring }}
-      from:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-    {{- with $.Values.networkPolicy.extraIngress }}
+    {{- include "pontoon.commonIngress" $ | nindent 4 }}
+{{- end }}
+{{- end }}
+{{- define "pontoon.commonIngress" -}}
+- ports: [{port: http}]
+  {{- with .Values.networkPolicy.monitoring }}
+  from:
     {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- end }}
+{{- with .Values.networkPolicy.extraIngress }}
+{{ toYaml . }}
 {{- end }}
 {{- end }}

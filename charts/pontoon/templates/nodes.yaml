@@ -1,3 +1,4 @@
+{{- if not (include "pontoon.onlyMirror" .) }}
 {{- $o := .Values.nodes }}
 {{- $name := printf "%s-nodes" (include "pontoon.fullname" .) }}
 {{- $node := dict "root" $ "component" "node" "name" $name "options" $o }}
@@ -62,6 +63,7 @@ spec:
 {{- if and $o.pdb.enabled (gt $replicas 1) }}
 ---
 {{ include "pontoon.budget" $node }}
+{{- end }}
 {{- end }}
 {{- define "pontoon.nodeEnv" -}}
 - name: POD_NAME

@@ -1,5 +1,5 @@
 {{- $name := include "pontoon.peerSecret" . }}
-{{- if and $name (not .Values.peerSecret.existingSecret) }}
+{{- if and $name (not .Values.peerSecret.existingSecret) (not (include "pontoon.onlyMirror" .)) }}
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,3 +1,4 @@
+{{- if not (include "pontoon.onlyMirror" .) }}
 {{- $o := .Values.routers }}
 {{- $name := printf "%s-routers" (include "pontoon.fullname" .) }}
 {{- $router := dict "root" $ "component" "router" "name" $name "options" $o }}
@@ -71,6 +72,7 @@ spec:
       resource:
         name: cpu
         target: {type: Utilization, averageUtilization: {{ $o.autoscaling.targetCPUUtilizationPercentage }}}
+{{- end }}
 {{- end }}
 {{- define "pontoon.routerEnv" -}}
 - name: PONTOON_CLUSTER_NODES

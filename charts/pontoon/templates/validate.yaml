@@ -72,3 +72,38 @@
 {{- if and $archive.enabled (not $archive.keySecret) (ne (get $settings "encryption") "none") }}
 {{- fail "archive.keySecret is empty: create a Secret with a key and name it here, or set archive.config.encryption=none; see \"Continuous backup\" in the chart's README" }}
 {{- end }}
+{{- $mirror := .Values.mirror | default dict }}
+{{- $standby := $mirror.standby | default dict }}
+{{- if and (not $mirror.enabled) (or $mirror.standalone $standby.enabled) }}
+{{- fail "mirror.standalone and mirror.standby.enabled need mirror.enabled" }}
+{{- end }}
+{{- if $mirror.enabled }}
+{{- $followed := include "pontoon.mirrorArchive" . | fromJson }}
+{{- if not $followed.url }}
+{{- fail "the mirror has no archive to follow: set archive.url, or mirror.archive.url for another cluster's" }}
+{{- end }}
+{{- if and (hasPrefix "file:" $followed.url) (not $followed.extraVolumeMounts) }}
+{{- fail "the mirror's archive is a directory: mount its volume with mirror.archive.extraVolumes and mirror.archive.extraVolumeMounts" }}
+{{- end }}
+{{- if not $mirror.passwordSecret }}
+{{- fail "mirror.passwordSecret is empty, but followers can read all data: create a Secret with the key \"password\" and name it here" }}
+{{- end }}
+{{- if and $mirror.modules (not $mirror.for) }}
+{{- fail "mirror.modules needs mirror.for, such as redis-8.8" }}
+{{- end }}
+{{- if and $mirror.standalone (or $standby.enabled $archive.enabled .Values.backup.enabled $restore.file (include "pontoon.restoresArchive" .)) }}
+{{- fail "with mirror.standalone the release has no cluster, so turn off mirror.standby, archive.enabled, backup and restore" }}
+{{- end }}
+{{- if $standby.enabled }}
+{{- $own := $archive.url | default "" | trimSuffix "/" }}
+{{- if eq (trimSuffix "/" $followed.url) $own }}
+{{- fail "mirror.standby replaces this release's keys with another cluster's: name that cluster's archive in mirror.archive.url, which must differ from archive.url" }}
+{{- end }}
+{{- if $mirror.for }}
+{{- fail "mirror.standby feeds Pontoon: remove mirror.for" }}
+{{- end }}
+{{- if not $standby.passwordSecret }}
+{{- fail "mirror.standby.passwordSecret is empty: create a user for the import, and name a Secret with its password under the key \"password\"" }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if not (include "pontoon.onlyMirror" .) }}
 {{- $test := dict "root" $ "component" "test" "name" (printf "%s-test" (include "pontoon.fullname" .)) }}
 {{- $access := include "pontoon.access" . | fromJson }}
 apiVersion: v1
@@ -24,3 +25,4 @@ spec:
       securityContext:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+{{- end }}

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -26,8 +27,10 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.pontoon.common.config.ArchiveConfig;
+import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
@@ -356,6 +359,7 @@ class ChartTest {
     List<JsonNode> wanted = new ArrayList<>();
     all.at("/groups/0/rules").forEach(wanted::add);
     assertTrue(wanted.removeIf(one -> one.get("alert").asText().equals("PontoonRestarts")));
+    assertTrue(wanted.removeIf(one -> one.get("alert").asText().equals("PontoonMirrorBehind")));
     List<JsonNode> rules = new ArrayList<>();
     String own = "namespace=\"shop\",service=\"db-pontoon-metrics\"";
     for (JsonNode one : rule.at("/spec/groups/0/rules")) {
@@ -588,6 +592,11 @@ class ChartTest {
     values.put("archive.url", "s3://bucket/prod");
     values.put("archive.credentialsSecret", "s3");
     values.put("archive.keySecret", "keys");
+    return with(values, more);
+  }
+
+  /** Adds pairs of a name and a value. */
+  private static Map<String, Object> with(Map<String, Object> values, Object... more) {
     for (int i = 0; i < more.length; i += 2) {
       values.put(more[i].toString(), more[i + 1]);
     }
@@ -714,6 +723,170 @@ class ChartTest {
     String rendered = render("db", TODAY, archived("metrics.prometheusRule.enabled", true));
     assertTrue(rendered.contains("PontoonArchiverMissing"), rendered);
     assertFalse(rendered.contains("kube_deployment_spec_replicas"), rendered);
+  }
+
+  private static Map<String, Object> mirrored(Object... more) {
+    return with(archived("mirror.enabled", true, "mirror.passwordSecret", "word"), more);
+  }
+
+  private static Map<String, Object> standby(Object... more) {
+    Map<String, Object> values = mirrored(more);
+    values.putIfAbsent("mirror.archive.url", "s3://bucket/other");
+    values.putIfAbsent("mirror.standby.enabled", true);
+    values.putIfAbsent("mirror.standby.passwordSecret", "login");
+    return values;
+  }
+
+  private static <T> T named(Class<T> type, String suffix, String rendered) {
+    return objects(rendered).stream()
+        .filter(one -> type.isInstance(one) && one.getMetadata().getName().endsWith(suffix))
+        .map(type::cast)
+        .findFirst()
+        .get();
+  }
+
+  private static PodSpec podOf(String suffix, String rendered) {
+    return named(Deployment.class, suffix, rendered).getSpec().getTemplate().getSpec();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {OLDEST, TODAY})
+  void theMirrorFollowsTheReleasesArchive(String version) throws StartupException {
+    String rendered =
+        render(
+            "db",
+            version,
+            mirrored(
+                "mirror.for", "redis-8.8",
+                "mirror.modules[0]", "json",
+                "mirror.modules[1]", "bloom",
+                "mirror.skipUnsupported", true,
+                "mirror.extraEnv[0].name", "PONTOON_LOG_LEVEL",
+                "mirror.extraEnv[0].value", "debug",
+                "config.log-level", "warn",
+                "config.cluster\\.name", "shop",
+                "nodes.resources.limits.memory", "4Gi"));
+    PodSpec pod = podOf("-mirror", rendered);
+    Container container = archiveClient(pod);
+    assertEquals(
+        "mirror --for redis-8.8 --modules json,bloom --skip-unsupported",
+        String.join(" ", container.getArgs()));
+    MirrorConfig config = MirrorConfig.read(variables(pod), Map.of());
+    assertEquals("0.0.0.0", config.get(MirrorConfig.BIND));
+    assertEquals("shop", config.get(MirrorConfig.CLUSTER_NAME));
+    assertEquals("debug", variables(pod).get("PONTOON_LOG_LEVEL"));
+    assertEquals("word", secretOf(pod, config.get(MirrorConfig.PASSWORD_FILE)));
+    assertEquals("front", secretOf(pod, config.get(TlsConfig.CLIENTS_KEY)));
+    assertEquals(TlsConfig.ClientAuth.YES, config.get(TlsConfig.CLIENTS_AUTH));
+    assertFalse(pod.toString().matches("(?s).*secretName=(users|shared|inner).*"));
+    assertEquals("4Gi", container.getResources().getLimits().get("memory").toString());
+    assertEquals("/health", container.getStartupProbe().getHttpGet().getPath());
+    assertEquals("/health", container.getLivenessProbe().getHttpGet().getPath());
+    assertEquals("/ready", container.getReadinessProbe().getHttpGet().getPath());
+    assertEquals(
+        named(PersistentVolumeClaim.class, "-mirror", rendered).getMetadata().getName(),
+        pod.getVolumes().getLast().getPersistentVolumeClaim().getClaimName());
+    assertEquals(
+        config.get(MirrorConfig.PORT),
+        named(Service.class, "-mirror", rendered).getSpec().getPorts().getFirst().getPort());
+    assertEquals(config.get(MirrorConfig.PORT), container.getPorts().getFirst().getContainerPort());
+  }
+
+  /** With --reuse-values, a release of an older chart lacks the newer defaults. */
+  @Test
+  void theMirrorRunsAloneAndNeedsNoDefaults(@TempDir Path directory) throws IOException {
+    assertFalse(renderYaml(directory, "{mirror: null}").contains("-mirror"));
+    String rendered =
+        renderYaml(
+            directory,
+            """
+            archive: null
+            networkPolicy: {enabled: true, followers: null}
+            mirror: {enabled: true, standalone: true, passwordSecret: word, archive: {url: 's3://b/p'},
+              for: null, modules: null, skipUnsupported: null, timeline: null, resources: null,
+              persistence: null, service: null, nodeSelector: null, tolerations: null, extraEnv: null,
+              standby: null}
+            """);
+    assertEquals(
+        List.of("Deployment", "NetworkPolicy", "PersistentVolumeClaim", "Service", "Service"),
+        objects(rendered).stream().map(HasMetadata::getKind).sorted().toList());
+    Container container = podOf("-mirror", rendered).getContainers().getFirst();
+    assertEquals(List.of("mirror"), container.getArgs());
+    assertEquals("1Gi", container.getResources().getLimits().get("memory").toString());
+  }
+
+  @Test
+  void aStandbyImportsFromTheMirrorOfAnotherArchive() {
+    String rendered =
+        render(
+            "db",
+            TODAY,
+            standby(
+                "mirror.archive.keySecret", "theirs",
+                "mirror.persistence.enabled", false,
+                "networkPolicy.enabled", true,
+                "networkPolicy.clients[0].podSelector.matchLabels.app", "shop",
+                "networkPolicy.followers[0].podSelector.matchLabels.app", "redis"));
+    PodSpec mirror = podOf("-mirror", rendered);
+    assertEquals("s3://bucket/other", variables(mirror).get("PONTOON_ARCHIVE_URL"));
+    assertEquals("theirs", secretOf(mirror, "/etc/pontoon/archive-key/any"));
+    assertEquals("keys", secretOf(podOf("-archiver", rendered), "/etc/pontoon/archive-key/any"));
+    assertFalse(rendered.contains("kind: PersistentVolumeClaim"));
+
+    PodSpec pod = podOf("-standby", rendered);
+    List<String> args = pod.getContainers().getFirst().getArgs();
+    CommandTree.parse(args.toArray(String[]::new));
+    String line = String.join(" ", args);
+    assertTrue(
+        line.matches(
+            "import --from db-pontoon-mirror:6390 --server db-pontoon:6379 --user standby"
+                + " .*--flush --skip-compare .*--from-cacert=.*--from-key=.*--from-sni=db-pontoon"),
+        line);
+    assertEquals("Always", pod.getRestartPolicy());
+    assertEquals("login", secretOf(pod, "/etc/pontoon/standby/password"));
+    assertEquals("word", secretOf(pod, "/etc/pontoon/mirror/password"));
+    assertFalse(pod.toString().matches("(?s).*(ARCHIVE|[nN]ame=(s3|keys|theirs|users),).*"));
+    String followers = named(NetworkPolicy.class, "-mirror", rendered).toString();
+    assertTrue(followers.contains("app=redis") && followers.contains("=standby"), followers);
+    assertFalse(followers.contains("app=shop"), followers);
+    assertTrue(named(NetworkPolicy.class, "-routers", rendered).toString().contains("=standby"));
+  }
+
+  @Test
+  void aMirrorThatCannotWorkOrWouldFlushItsSourceIsRefused() {
+    assertTrue(refusal(mirrored("mirror.passwordSecret", "")).contains("mirror.passwordSecret"));
+    assertTrue(refusal(Map.of("mirror.enabled", true)).contains("mirror.archive.url"));
+    assertTrue(refusal(mirrored("mirror.for", "redis-6.2")).contains("for"));
+    assertTrue(refusal(mirrored("mirror.modules[0]", "json")).contains("mirror.for"));
+    assertTrue(refusal(mirrored("mirror.archive.config.regoin", "a")).contains("regoin"));
+    assertTrue(refusal(mirrored("mirror.standalone", true)).contains("no cluster"));
+    assertTrue(refusal(standby("mirror.enabled", false)).contains("need mirror.enabled"));
+    assertTrue(refusal(standby("mirror.for", "redis-8.8")).contains("remove mirror.for"));
+    assertTrue(refusal(standby("mirror.archive.url", "s3://bucket/prod/")).contains("must differ"));
+    assertTrue(refusal(mirrored("mirror.standby.enabled", true)).contains("must differ"));
+  }
+
+  @Test
+  void aMirrorAloneGetsItsAlertItsCertificateAndItsNotes() {
+    Map<String, Object> values =
+        Map.of(
+            "mirror.enabled", true,
+            "mirror.standalone", true,
+            "mirror.passwordSecret", "word",
+            "mirror.archive.url", "s3://bucket/prod",
+            "tls.clients.certManager.issuerRef.name", "company",
+            "metrics.serviceMonitor.enabled", true,
+            "metrics.prometheusRule.enabled", true);
+    String rendered = render("db", TODAY, values).replaceAll("\\s+", " ");
+    String own = "namespace=\"data\",service=\"db-pontoon-metrics\",cluster=\"pontoon\"";
+    assertTrue(rendered.contains("or on () absent(pontoon_mirror_ready{" + own + "})"), rendered);
+    assertFalse(rendered.contains("PontoonClusterDown"), rendered);
+    assertTrue(rendered.contains("\"db-pontoon-mirror.data.svc\""), rendered);
+    InstallCommand install =
+        new Helm(CHART).install().withName("db").clientOnly().dryRun().withKubeVersion(TODAY);
+    values.forEach(install::set);
+    String notes = install.call().getOutput();
+    assertTrue(notes.contains("Mirror address") && !notes.contains("Redis address"), notes);
   }
 
   @Test

@@ -1,19 +1,14 @@
 package io.pontoon.tests.kubernetes;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static io.pontoon.tests.kubernetes.ArchivedRelease.commands;
+import static io.pontoon.tests.kubernetes.ArchivedRelease.connect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.pontoon.ops.archive.run.Archiver;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.SeaweedServer;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -35,43 +30,13 @@ final class ContinuousBackupTest {
 
   @Test
   void theArchiveOutlivesAReleaseAndItsVolumes() throws Exception {
-    assertNotNull(System.getenv("KUBECONFIG"), "KUBECONFIG names no Kubernetes to test on");
-    String namespace = "pontoon-archive-" + Long.toString(System.currentTimeMillis() / 1000, 36);
-    try (KubernetesClient client = new KubernetesClientBuilder().build()) {
-      Release first = Release.in(client, directory, namespace, "");
-      first.type("command kubectl create namespace " + namespace);
-      // A missing SeaweedFS must fail this test and not skip it, because publishing depends on it.
-      try (SeaweedServer store = assertDoesNotThrow(() -> SeaweedServer.start(ownAddress(first)))) {
-        String own = System.getProperty("kubernetes.values", "");
-        Files.writeString(
-            directory.resolve("values.yaml"),
-            """
-            routers: {service: {type: NodePort}}
-            archive: {config: {endpoint: "%s"}}
-            """
-                    .formatted(store.endpoint())
-                + (own.isEmpty() ? "" : Files.readString(Path.of(own))));
-        archiveAndRestore(first, store);
-      } finally {
-        client.namespaces().withName(namespace).delete();
-      }
-    }
-  }
-
-  /** The address of this machine on the route to the first node. No packet is sent. */
-  private static String ownAddress(Release release) throws IOException {
-    try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(release.host(), 1));
-      return System.getProperty("kubernetes.host", socket.getLocalAddress().getHostAddress());
-    }
+    ArchivedRelease.run(directory, "archive", ContinuousBackupTest::archiveAndRestore);
   }
 
   private static void archiveAndRestore(Release first, SeaweedServer store) throws IOException {
     first.install("--wait");
     write(first, "in the base");
-    first.type(
-        "AWS_ACCESS_KEY_ID=writer AWS_SECRET_ACCESS_KEY=writer-secret\n"
-            + commands("Continuous backup", 0, store));
+    ArchivedRelease.startArchiver(first, store);
     awaitArchived(first);
     write(first, "in the log");
     Map<String, String> expected = content(first);
@@ -95,20 +60,6 @@ final class ContinuousBackupTest {
     assertEquals(4 * KEYS + 2, expected.size());
     assertEquals(expected, content(second));
     assertEquals(1, second.pods("restore").size(), "the Job's first pod waits for the cluster");
-  }
-
-  /** A block of commands under a heading of the README, with the test's bucket. */
-  private static String commands(String heading, int block, SeaweedServer store)
-      throws IOException {
-    String readme = Files.readString(Path.of("../charts/pontoon/README.md"));
-    return readme
-        .substring(readme.indexOf("## " + heading))
-        .split("```", -1)[2 * block + 1]
-        .replace("s3://bucket/prod", store.url("prod"));
-  }
-
-  private static RespConnection connect(Release release) {
-    return RespConnection.open(new InetSocketAddress(release.host(), release.port()), 10_000);
   }
 
   private static void call(Release release, String... words) {

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Real servers and a standby follow a cluster through SeaweedFS and a mirror, and take over. The
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MirrorEndToEndTest {
+  private static final Logger LOG = LoggerFactory.getLogger(MirrorEndToEndTest.class);
   private static final String[] STRICT = {"--propagation-error-behavior", "panic"};
   private static final String STANDBY_USER =
       "ACL SETUSER standby on >secret ~* +@read +@write +@connection +info +time +cluster|info"
@@ -147,9 +150,10 @@ final class MirrorEndToEndTest {
           "the marker arrives", () -> "yes".equals(promoted.call("GET", "moved-back").text()));
       promoted.ask("REPLICAOF", "NO", "ONE");
       applyDefinitions(valkey);
-      System.out.printf(
-          "the way back: the writers paused for %d ms, or %d ms with their own shutdown%n",
-          pause.millis(), stopping.millis());
+      LOG.warn(
+          "the way back: the writers paused for {} ms, or {} ms with their own shutdown",
+          pause.millis(),
+          stopping.millis());
       assertEquals(rounds, Bank.audit(promoted));
       jobs.assertUnfinished(promoted);
       jobs.start(valkey, false);
@@ -231,9 +235,10 @@ final class MirrorEndToEndTest {
       promote(standby, importer);
       long millis = promotion.millis();
       long round = Bank.audit(copy);
-      System.out.printf(
-          "the standby: promoted after %d ms; it lacks %d ms of acknowledged writes%n",
-          millis, bank.acknowledgedAfter(round).toMillis());
+      LOG.warn(
+          "the standby: promoted after {} ms; it lacks {} ms of acknowledged writes",
+          millis,
+          bank.acknowledgedAfter(round).toMillis());
 
       send(standby, "SET promoted yes", "TS.ADD raw 12 1", "TS.ADD raw 21 1");
       tools.run(1, "WRONGPASS", feed);

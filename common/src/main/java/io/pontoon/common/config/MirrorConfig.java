@@ -100,7 +100,11 @@ public final class MirrorConfig {
                   Alias.renamed("bind", BIND.name()).withoutVariable(),
                   Alias.renamed("port", PORT.name()).withoutVariable(),
                   Alias.renamed("repl-backlog-size", BACKLOG_MAX.name()).withoutVariable(),
-                  Alias.renamed("maxmemory", MEMORY_MAX.name())));
+                  Alias.renamed("maxmemory", MEMORY_MAX.name()),
+                  Alias.renamed("tls-cert-file", TlsConfig.CLIENTS_CERT.name()),
+                  Alias.renamed("tls-key-file", TlsConfig.CLIENTS_KEY.name()),
+                  Alias.renamed("tls-ca-cert-file", TlsConfig.CLIENTS_CA.name()),
+                  Alias.renamed("tls-auth-clients", TlsConfig.CLIENTS_AUTH.name())));
 
   private final Values values;
 

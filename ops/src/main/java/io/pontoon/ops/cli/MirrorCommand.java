@@ -3,8 +3,10 @@ package io.pontoon.ops.cli;
 import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.tls.Tls;
+import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.FollowerProfile.ServerModule;
@@ -152,7 +154,13 @@ final class MirrorCommand implements Callable<Integer> {
     shutdown.serveUntilAsked();
   }
 
-  private static StartupException failure(Throwable cause) {
+  static StartupException failure(Throwable cause) {
+    if (cause instanceof IOException damage && ArchiveException.isDamage(damage)) {
+      // The archive's errors name a remedy for restores, which a mirror cannot use.
+      String remedy = "run the archiver with a short archive.base-every until it has taken a base";
+      String text = ErrorText.of(damage).replace("restore a point that does not need it", remedy);
+      return StartupException.storage("mirror: " + text, cause);
+    }
     return cause instanceof IOException known
         ? ArchiveCommand.failure("mirror", known)
         : new StartupException("mirror: " + cause, cause);

@@ -103,9 +103,7 @@ final class BatchWriter {
   }
 
   private void writeFunctions(byte[] catalog) {
-    int from = Math.min(CatalogKey.HEADER, catalog.length);
-    List<byte[]> sources =
-        FunctionPayload.sources(catalog, from, catalog.length - from, Integer.MAX_VALUE);
+    List<byte[]> sources = features.libraries(catalog);
     encode(Words.of("FUNCTION", "RESTORE", FunctionPayload.dump(sources), "FLUSH"), out);
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.ops.mirror.follow;
 
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.search.catalog.SearchCatalog;
@@ -67,15 +68,21 @@ final class CutExport {
     return 0;
   }
 
-  /** Fails at the first key of a type that the followers lack, unless such keys are skipped. */
+  /** Fails at the first library or key that the followers cannot hold, unless it is skipped. */
   void checkTypes() {
+    checkLibraries();
     if (!features.profile().isPontoon() && !features.profile().skipsUnsupported()) {
       walk(0, Long.MAX_VALUE, (group, entry) -> features.admits(group.keyspace(), entry));
     }
   }
 
+  private void checkLibraries() {
+    features.libraries(cluster.owner(CatalogKey.name()).string(CatalogKey.name()));
+  }
+
   /** Returns the number of keys. */
   long dump(RdbWriter to) {
+    checkLibraries();
     KeyExport export = KeyExport.forReplica(to);
     walk(
         0,
@@ -134,7 +141,7 @@ final class CutExport {
     }
     byte[] catalog = cluster.owner(SearchKey.name()).string(SearchKey.name());
     if (features.has(FollowerProfile.ServerModule.SEARCH) && catalog.length > 0) {
-      IndexWriter.commands(SearchCatalog.decode(catalog))
+      IndexWriter.commands(SearchCatalog.decode(catalog), features.profile().isPontoon())
           .forEach(command -> commands.add(withScan(command)));
     }
     return commands.stream()

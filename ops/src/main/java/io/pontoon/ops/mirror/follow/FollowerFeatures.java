@@ -1,10 +1,13 @@
 package io.pontoon.ops.mirror.follow;
 
+import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.rdb.FunctionPayload;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.script.Script;
 import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
@@ -148,6 +151,30 @@ final class FollowerFeatures {
   }
 
   /**
+   * The sources of the function libraries in the value of the {@link CatalogKey}.
+   *
+   * @throws UncheckedIOException if the followers cannot load one, because they would then fail on
+   *     a dump after they have dropped their keys
+   */
+  List<byte[]> libraries(byte[] catalog) {
+    int from = Math.min(CatalogKey.HEADER, catalog.length);
+    List<byte[]> sources =
+        FunctionPayload.sources(catalog, from, catalog.length - from, Integer.MAX_VALUE);
+    if (!profile.isPontoon() && !profile.server().isValkey()) {
+      for (byte[] source : sources) {
+        Script library = Script.library(source);
+        if (library.needsServer()) {
+          throw new UncheckedIOException(
+              new IOException(
+                  "the function library %s uses Valkey's global 'server', which %s lacks; write 'redis' instead, and load it with FUNCTION LOAD REPLACE"
+                      .formatted(library.libraryName(), profile.server())));
+        }
+      }
+    }
+    return sources;
+  }
+
+  /**
    * Whether a key may be sent. If not, it is counted as skipped.
    *
    * @throws UncheckedIOException if the followers lack its type, and keys may not be skipped
@@ -167,8 +194,8 @@ final class FollowerFeatures {
         new IOException(
             String.format(
                 Locale.ROOT,
-                "the key %s in database %d has the type %s, which %s lacks; %s, or leave such keys"
-                    + " out with --skip-unsupported",
+                "the key %s in database %d has the type %s, which %s lacks; %s, delete the key, or"
+                    + " leave such keys out with --skip-unsupported",
                 key.quotedKey(),
                 key.database(),
                 DataTypes.of(keyspace, entry).name(),

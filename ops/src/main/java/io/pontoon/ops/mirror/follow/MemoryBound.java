@@ -32,7 +32,7 @@ record MemoryBound(long bytes) {
         String.format(
             Locale.ROOT,
             "%s %,d bytes of memory, and the mirror may use %,d; give it more memory, at least 1.3"
-                + " times the data",
+                + " times the data, and raise memory.max if it is set",
             what,
             needed,
             bytes));

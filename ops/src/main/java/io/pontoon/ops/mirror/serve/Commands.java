@@ -1,6 +1,7 @@
 package io.pontoon.ops.mirror.serve;
 
 import io.pontoon.common.acl.User;
+import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import java.util.Locale;
@@ -24,17 +25,20 @@ final class Commands {
   private final Map<String, Row> rows;
   private final Followers followers;
   private final MirrorStatus status;
+  private final RdbTarget server;
   private final @Nullable Password password;
 
   Commands(
       Followers followers,
       MirrorStatus status,
-      Info info,
+      RdbTarget server,
       MirrorSubcommands subcommands,
       @Nullable Password password) {
     this.followers = followers;
     this.status = status;
+    this.server = server;
     this.password = password;
+    Info info = new Info(followers, status, server);
     int any = Integer.MAX_VALUE;
     rows =
         Map.of(
@@ -153,6 +157,11 @@ final class Commands {
   }
 
   private void follow(Connection client, @Nullable String history, long offset) {
+    if (client.options().seemsUnlike(server)) {
+      client.warn(
+          "seems to be another server than %s, and may fail on a dump or skip batches; restart the mirror with --for and that server's version"
+              .formatted(server.equals(RdbTarget.DEFAULT) ? "Pontoon" : server));
+    }
     String error = followers.add(client, history, offset);
     if (error != null) {
       client.refuse(error);

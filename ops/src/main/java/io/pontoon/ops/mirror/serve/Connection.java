@@ -225,6 +225,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
+  void warn(String problem) {
+    log.warn("follower " + name + " " + problem);
+  }
+
   void note(String event) {
     log.info("follower " + name + " " + event);
   }

@@ -124,10 +124,10 @@ public final class Mirror implements Components.Part {
     replay = new ReplayThread(status, clock);
     DumpWriter dumps = new DumpWriter(directory, options.server);
     followers = new Followers(loops.next(), status, replay, dumps);
-    Info info = new Info(followers, status, options.server);
     port =
         new Port(
-            new Commands(followers, status, info, new MirrorSubcommands(replay, dumps), password),
+            new Commands(
+                followers, status, options.server, new MirrorSubcommands(replay, dumps), password),
             options.tls);
     try {
       listener = port.listen(followers.loop(), address);

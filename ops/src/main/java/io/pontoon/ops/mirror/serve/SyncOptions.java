@@ -1,5 +1,6 @@
 package io.pontoon.ops.mirror.serve;
 
+import io.pontoon.common.rdb.RdbTarget;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,21 @@ final class SyncOptions {
   boolean wantsOnlyDump;
   Content content = Content.ALL;
 
+  /** Only Valkey and the import announce a version. */
+  private boolean hasVersion;
+
   SyncOptions(String host) {
     this.host = host;
+  }
+
+  /**
+   * Whether the client seems to be a server that cannot load all that is written for this one. The
+   * import and redis-cli announce no port. It is a guess, because other tools imitate a replica.
+   */
+  boolean seemsUnlike(RdbTarget server) {
+    return listeningPort != 0
+        && server.hasFieldExpiry() // The formats of Redis and Valkey differ from this feature on.
+        && (server.equals(RdbTarget.DEFAULT) || server.isValkey() != hasVersion);
   }
 
   /** Sets an option, and returns the error reply if it is unknown or its value is invalid. */
@@ -53,8 +67,9 @@ final class SyncOptions {
         content = word.isBlank() ? Content.NOTHING : Content.FUNCTIONS;
       }
       case "capa" -> knowsPsync2 |= word.equals("psync2");
+      case "version" -> hasVersion = true;
       // A master may ignore these hints. The dump's format is chosen by --for.
-      case "version", "rdb-no-compress", "rdb-no-checksum" -> {}
+      case "rdb-no-compress", "rdb-no-checksum" -> {}
       default -> {
         return "ERR Unrecognized REPLCONF option: " + Connection.shown(option);
       }

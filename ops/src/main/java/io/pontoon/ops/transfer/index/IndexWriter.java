@@ -26,6 +26,9 @@ import org.jspecify.annotations.NullMarked;
 /** Creates search indexes in Pontoon, and reports those that Pontoon refuses. */
 @NullMarked
 public final class IndexWriter {
+  /** In a canonical definition, the prefixes follow the name, ON, the type, PREFIX and a count. */
+  private static final int PREFIXES_AT = 5;
+
   private final Pipeline to;
   private final TransferReport report;
   private final boolean replaces;
@@ -52,11 +55,20 @@ public final class IndexWriter {
     catalog.settings().forEach(this::restoreOption);
   }
 
-  /** The commands that create a catalog's indexes, aliases, synonyms and dictionaries. */
-  public static List<List<String>> commands(SearchCatalog catalog) {
+  /**
+   * The commands that create a catalog's indexes, aliases, synonyms and dictionaries.
+   *
+   * @param isForPontoon other servers have no private keyspaces, so their indexes need the prefixes
+   *     of the stored names
+   */
+  public static List<List<String>> commands(SearchCatalog catalog, boolean isForPontoon) {
     List<List<String>> commands = new ArrayList<>();
     for (IndexEntry index : catalog.indexes()) {
       List<String> words = withScan(definition(index));
+      if (!isForPontoon && !index.keyspace().isEmpty()) {
+        int end = PREFIXES_AT + Integer.parseInt(words.get(PREFIXES_AT - 1));
+        words.subList(PREFIXES_AT, end).replaceAll(index::qualified);
+      }
       commands.add(Stream.concat(Stream.of("FT.CREATE"), words.stream()).toList());
       for (String alias : index.aliases()) {
         commands.add(List.of("FT.ALIASUPDATE", index.qualified(alias), words.getFirst()));

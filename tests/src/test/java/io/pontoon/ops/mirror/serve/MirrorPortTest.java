@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.config.TlsConfig;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.ops.client.RespConnection;
@@ -56,6 +57,37 @@ class MirrorPortTest {
   }
 
   @Test
+  void aReplicaOfAnotherKindIsRecognized() {
+    SyncOptions client = new SyncOptions("host");
+    assertFalse(client.seemsUnlike(RdbTarget.DEFAULT));
+    client.set("listening-port", "6379");
+    assertTrue(client.seemsUnlike(RdbTarget.DEFAULT));
+    assertTrue(client.seemsUnlike(RdbTarget.parse("valkey-9.1")));
+    assertFalse(client.seemsUnlike(RdbTarget.parse("redis-8.8")));
+    client.set("version", "9.1.0");
+    assertTrue(client.seemsUnlike(RdbTarget.parse("redis-8.8")));
+    assertFalse(client.seemsUnlike(RdbTarget.parse("redis-7.0")));
+    assertFalse(client.seemsUnlike(RdbTarget.parse("valkey-9.1")));
+  }
+
+  @Test
+  void tlsHasTheFlagsOfRedis() throws Exception {
+    MirrorConfig config =
+        MirrorConfig.read(
+            Map.of(),
+            Map.of(
+                "tls-cert-file",
+                "c",
+                "tls-key-file",
+                "k",
+                "tls-ca-cert-file",
+                "a",
+                "tls-auth-clients",
+                "yes"));
+    assertEquals(Path.of("c"), config.get(TlsConfig.CLIENTS_CERT));
+  }
+
+  @Test
   void followersResumeAtAnyHeldByteAndPingsCountInTheOffset() throws Exception {
     start(Map.of());
     RespConnection first = rig.follower();
@@ -77,6 +109,7 @@ class MirrorPortTest {
     RespConnection inside = rig.connect();
     assertEquals("CONTINUE", inside.call("PSYNC", id, "79").text());
     assertEquals("EXEC", inside.readHead());
+    rig.tick(1); // Deletes the first dump, if it is still there to be shared.
     assertEquals("+FULLRESYNC " + id + " 84", rig.send("PSYNC", id, "86").readHead());
     assertEquals("1", rig.info("sync_partial_err"));
   }

@@ -1,22 +1,38 @@
 package io.pontoon.tests.sim.archive;
 
 import static io.pontoon.tests.sim.archive.WrittenArchive.command;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.CatalogKey;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.common.rdb.FunctionPayload;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.RdbTarget;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.common.search.catalog.Synonyms;
+import io.pontoon.common.search.catalog.WordList;
+import io.pontoon.common.series.Links;
+import io.pontoon.common.series.Rule;
+import io.pontoon.common.series.SeriesArguments;
+import io.pontoon.common.series.SeriesNames;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.LogName;
@@ -32,6 +48,7 @@ import io.pontoon.ops.objectstore.StoreException;
 import io.pontoon.ops.transfer.key.Words;
 import io.pontoon.tests.together.StringsOfDump;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -39,6 +56,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -320,6 +338,114 @@ final class FollowerTest {
         IOException.class,
         () -> start(new FollowerProfile(redis, Set.of(), false), 1 << 30, 1 << 20));
     assertStops("the key \"" + one + "\" in database 0 has the type ReJSON-RL");
+    archive.write(1, "del " + one);
+    archive.store(true);
+    start(new FollowerProfile(redis, Set.of(), false), 1 << 30, 1 << 20);
+    assertTrue(mirror.isAtCut());
+  }
+
+  /** Writes one of the keys in which routers store libraries and indexes. */
+  private void storeCatalog(byte[] name, byte[] value) throws IOException {
+    archive.write(
+        archive.map.slots().of(PrefixRules.NONE.slot(name)),
+        WrittenArchive.encode(
+            CommandTable.standard().find("set"), 0, Args.of(List.of(name, value))));
+    archive.store(true);
+  }
+
+  private void storeLibraries(List<byte[]> sources) throws IOException {
+    byte[] records = FunctionPayload.records(sources);
+    storeCatalog(
+        CatalogKey.name(),
+        ByteBuffer.allocate(CatalogKey.HEADER + records.length)
+            .put(CatalogKey.HEADER, records)
+            .array());
+  }
+
+  private static byte[] library(String name, String global) {
+    return WrittenArchive.bytes(
+        "#!lua name="
+            + name
+            + "\n"
+            + global
+            + ".register_function('"
+            + name
+            + "', function() end)");
+  }
+
+  @Test
+  void aChangeOfLibrariesReplacesThemAll() throws IOException {
+    byte[] first = library("first", "redis");
+    byte[] second = library("second", "server");
+    for (List<byte[]> sources :
+        List.of(List.of(first, second), List.of(second), List.<byte[]>of())) {
+      storeLibraries(sources);
+      poll(1);
+      assertEquals("FUNCTION RESTORE … FLUSH", text(follower.commands));
+      assertArrayEquals(FunctionPayload.dump(sources), follower.commands.getFirst().get(2));
+    }
+  }
+
+  @Test
+  void aLibraryThatRedisCannotLoadStopsTheMirrorUntilItIsReplaced() throws IOException {
+    FollowerProfile redis = new FollowerProfile(RdbTarget.parse("redis-8.8"), Set.of(), true);
+    start(redis, 1 << 30, 1 << 20);
+    storeLibraries(List.of(library("jobs", "server")));
+    assertStops("the function library jobs uses Valkey's global 'server'");
+    assertThrows(IOException.class, () -> start(redis, 1 << 30, 1 << 20));
+    start(new FollowerProfile(RdbTarget.parse("valkey-9.1"), Set.of(), false), 1 << 30, 1 << 20);
+    assertTrue(mirror.isAtCut());
+    storeLibraries(List.of(library("jobs", "redis")));
+    start(redis, 1 << 30, 1 << 20);
+    assertTrue(mirror.isAtCut());
+  }
+
+  @Test
+  void definitionsHaveTheRulesAndIndexesOfTheFollowersModules() throws IOException {
+    archive.write(1, "del " + one);
+    String hourly = "{" + one + "}h";
+    archive.write(1, "ts.create " + one);
+    archive.write(1, "ts.create " + hourly);
+    Links from = new Links();
+    Args options = Args.of(Words.of(one, hourly, "aggregation", "avg", 60, 5));
+    from.rules.add(
+        Rule.parse(
+            new SeriesArguments(CommandTable.standard().find("ts.createrule"), options, 2),
+            SeriesNames.relative(WrittenArchive.bytes(hourly))));
+    Links to = new Links();
+    to.source = SeriesNames.relative(WrittenArchive.bytes(one));
+    archive.write(1, WrittenArchive.internal("series_relink", Words.of(one, from.encode(), "src")));
+    archive.write(
+        1, WrittenArchive.internal("series_relink", Words.of(hourly, to.encode(), "dest")));
+    IndexDefinition definition =
+        IndexDefinition.parse(List.of("i PREFIX 1 doc: SCHEMA t TAG".split(" ")));
+    IndexEntry index = new IndexEntry(1, "ann", definition.words(), List.of("alias"), 0);
+    SearchCatalog catalog = SearchCatalog.EMPTY.with(index);
+    WordList synonyms = catalog.synonyms(index);
+    SortedSet<String> terms =
+        new Synonyms(synonyms.words()).additions("g", List.of("hello", "hi"), Language.ENGLISH);
+    storeCatalog(SearchKey.name(), catalog.withWords(synonyms, terms, true).withoutLog().encode());
+    poll(1);
+    String rule = "TS.CREATERULE " + one + " " + hourly + " AGGREGATION avg 60 5";
+    String all = text(mirror.definitions());
+    assertTrue(all.startsWith(rule + "; FT.CREATE keyspace:ann:i ON HASH PREFIX 1 doc: "), all);
+    assertTrue(
+        all.endsWith(
+            "; FT.ALIASUPDATE keyspace:ann:alias keyspace:ann:i; FT.SYNUPDATE keyspace:ann:i g"
+                + " hello hi"),
+        all);
+    start(
+        new FollowerProfile(RdbTarget.parse("redis-8.8"), FollowerProfile.PONTOON.modules(), false),
+        1 << 30,
+        1 << 20);
+    assertEquals(all.replace("doc:", "keyspace:ann:doc:"), text(mirror.definitions()));
+    Set<FollowerProfile.ServerModule> series = Set.of(FollowerProfile.ServerModule.TIMESERIES);
+    start(new FollowerProfile(RdbTarget.parse("redis-8.8"), series, false), 1 << 30, 1 << 20);
+    assertEquals(rule, text(mirror.definitions()));
+    archive.write(1, "del " + hourly);
+    archive.store(true);
+    poll(1);
+    assertEquals("", text(mirror.definitions()));
   }
 
   @Test
@@ -450,5 +576,6 @@ final class FollowerTest {
     IOException refused =
         assertThrows(IOException.class, () -> start(FollowerProfile.PONTOON, 8 << 20, 1 << 20));
     assertTrue(refused.getMessage().startsWith("the base needs at least 9,000,000 bytes"));
+    assertTrue(refused.getMessage().contains("raise memory.max"));
   }
 }

@@ -150,7 +150,7 @@ final class MirrorEndToEndTest {
           "the marker arrives", () -> "yes".equals(promoted.call("GET", "moved-back").text()));
       promoted.ask("REPLICAOF", "NO", "ONE");
       applyDefinitions(valkey);
-      LOG.warn(
+      LOG.info(
           "the way back: the writers paused for {} ms, or {} ms with their own shutdown",
           pause.millis(),
           stopping.millis());
@@ -235,7 +235,7 @@ final class MirrorEndToEndTest {
       promote(standby, importer);
       long millis = promotion.millis();
       long round = Bank.audit(copy);
-      LOG.warn(
+      LOG.info(
           "the standby: promoted after {} ms; it lacks {} ms of acknowledged writes",
           millis,
           bank.acknowledgedAfter(round).toMillis());

@@ -405,7 +405,8 @@ public final class Follower implements MirrorState {
         sent.time(),
         cluster == null ? 0 : cluster.keys(),
         cluster == null ? 0 : cluster.residentBytes(),
-        features.skippedKeys());
+        features.skippedKeys(),
+        features.needsPontoon());
   }
 
   private void unload() {

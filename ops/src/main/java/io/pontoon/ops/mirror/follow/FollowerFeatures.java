@@ -41,6 +41,7 @@ final class FollowerFeatures {
   private final Map<Integer, List<String>> unknownOptions = new HashMap<>();
 
   private long skippedKeys;
+  private boolean needsPontoon;
 
   FollowerFeatures(FollowerProfile profile) {
     this.profile = profile;
@@ -87,6 +88,11 @@ final class FollowerFeatures {
     return skippedKeys;
   }
 
+  /** Whether a value was admitted for Pontoon that not every Redis can load. */
+  boolean needsPontoon() {
+    return needsPontoon;
+  }
+
   /**
    * Whether the followers know a call. A value that is spelled like an unknown option counts as
    * one.
@@ -129,6 +135,14 @@ final class FollowerFeatures {
 
   boolean hasTypeOf(Keyspace keyspace, long entry) {
     return remedy(keyspace, entry) == null;
+  }
+
+  private static boolean isInEveryRedis(Keyspace keyspace, long entry) {
+    return switch (keyspace.type(entry)) {
+      case STRING, LIST, SET, SORTED_SET, STREAM, PAGE, LAZY_FREE -> true;
+      case HASH -> !keyspace.hashes().hasExpiry(entry);
+      default -> false;
+    };
   }
 
   /** What the followers need to hold a value, or null if they have it. */
@@ -182,6 +196,7 @@ final class FollowerFeatures {
   boolean admits(Keyspace keyspace, long entry) {
     String remedy = remedy(keyspace, entry);
     if (remedy == null) {
+      needsPontoon = needsPontoon || (profile.isPontoon() && !isInEveryRedis(keyspace, entry));
       return true;
     }
     if (profile.skipsUnsupported()) {

@@ -39,6 +39,7 @@ final class BatchWriter implements BatchSink, Closeable {
 
   private final DataDirectory directory;
   private final Followers followers;
+  private final ReplayThread replay;
   private final MirrorStatus status;
   private final long bytesMax;
   private @Nullable OutputFile file;
@@ -47,7 +48,13 @@ final class BatchWriter implements BatchSink, Closeable {
   /** The position of the open batch in its file; -1 if no batch is open. */
   private long batchStart = -1;
 
-  BatchWriter(DataDirectory directory, Followers followers, MirrorStatus status, long bytesMax) {
+  BatchWriter(
+      DataDirectory directory,
+      Followers followers,
+      ReplayThread replay,
+      MirrorStatus status,
+      long bytesMax) {
+    this.replay = replay;
     this.directory = directory;
     this.followers = followers;
     this.status = status;
@@ -94,6 +101,7 @@ final class BatchWriter implements BatchSink, Closeable {
     long limit = limit();
     batchStart = -1;
     batchesInFile++;
+    replay.publishStatus(); // It tells which followers may get this batch.
     followers
         .onLoop(() -> followers.commit(to.path(), position, length, limit))
         .forEach(directory::delete);

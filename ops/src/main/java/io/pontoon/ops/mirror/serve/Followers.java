@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class Followers {
   static final int COUNT_MAX = 64;
 
+  private static final String FOR_PONTOON =
+      "the mirror writes for Pontoon, and has values that this server may be unable to load;"
+          + " restart it with --for and --modules";
+
   private final EventLoop loop;
   private final MirrorStatus status;
   private final Backlog backlog = new Backlog();
@@ -50,6 +54,8 @@ final class Followers {
     String diskProblem = status.diskProblem;
     if (feeds.size() >= COUNT_MAX) {
       return "NOMASTERLINK the mirror has " + COUNT_MAX + " followers; start another mirror";
+    } else if (isAtRisk(client.options())) {
+      return "NOMASTERLINK " + FOR_PONTOON;
     } else if (!resumes && diskProblem != null) {
       return "NOMASTERLINK the mirror cannot write a dump: " + diskProblem;
     }
@@ -70,6 +76,25 @@ final class Followers {
     }
     measure();
     return null;
+  }
+
+  /** A replica drops its keys before it loads a dump, and skips commands that it lacks. */
+  private boolean isAtRisk(SyncOptions client) {
+    return status.state.needsPontoon() && client.isReplica();
+  }
+
+  /** Ends the links of replicas that may be unable to load the next dump or batch. */
+  void dropThoseAtRisk() {
+    for (Feed feed : all()) {
+      if (!isAtRisk(feed.options())) {
+        continue;
+      }
+      if (feed.state() == Feed.State.WAIT_BGSAVE) {
+        feed.refuse("NOMASTERLINK " + FOR_PONTOON);
+      } else {
+        feed.drop(FOR_PONTOON);
+      }
+    }
   }
 
   private String whyNotPartial(@Nullable String history, long offset) {
@@ -93,6 +118,7 @@ final class Followers {
 
   /** Makes a batch visible, and returns the files that the backlog no longer needs. */
   List<Path> commit(Path file, long position, long length, long backlogBytesMax) {
+    dropThoseAtRisk();
     backlog.add(file, position, length);
     status.batches.inc();
     status.batchBytes.inc(length);

@@ -80,6 +80,7 @@ final class FullSyncs {
       return false;
     }
     Slice whole = writer.whole(state);
+    replay.publishStatus();
     try {
       if (followers.onLoop(this::areFunctionsWanted)) {
         Slice functions = writer.functionsOf(whole);
@@ -99,6 +100,7 @@ final class FullSyncs {
     Backlog backlog = followers.backlog();
     Dump dump = new Dump(file, content, backlog.id(), backlog.end(), status.batches.getCount());
     dumps.add(dump);
+    followers.dropThoseAtRisk();
     update();
     return dump;
   }

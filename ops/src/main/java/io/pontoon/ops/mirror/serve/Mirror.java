@@ -138,7 +138,7 @@ public final class Mirror implements Components.Part {
     portNumber = ((InetSocketAddress) listener.localAddress()).getPort();
     replay.start(
         () -> source.open(directory.temp(), status::progress),
-        new BatchWriter(directory, followers, status, config.get(MirrorConfig.BACKLOG_MAX)),
+        new BatchWriter(directory, followers, replay, status, config.get(MirrorConfig.BACKLOG_MAX)),
         failure -> fail(failure, onFailure));
   }
 

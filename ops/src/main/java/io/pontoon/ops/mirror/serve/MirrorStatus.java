@@ -25,7 +25,7 @@ final class MirrorStatus {
   final Counter storeErrors;
   final long memoryLimit;
 
-  volatile MirrorState.Status state = new MirrorState.Status(false, 0, 0, 0, 0);
+  volatile MirrorState.Status state = new MirrorState.Status(false, 0, 0, 0, 0, false);
   volatile @Nullable String storeProblem;
   volatile @Nullable String diskProblem;
   volatile boolean isStopping;

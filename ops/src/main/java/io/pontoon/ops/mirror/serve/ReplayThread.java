@@ -152,7 +152,7 @@ final class ReplayThread {
         state = source.open();
       }
       boolean hasAdvanced = state.advance(sink);
-      publish(state.status());
+      publishStatus();
       if (hasAdvanced) {
         schedule.advanced(now(), status.state.cutTime());
       } else {
@@ -167,7 +167,12 @@ final class ReplayThread {
     }
   }
 
-  private void publish(MirrorState.Status latest) {
+  /** Shows the state's status to the other threads. Only this thread may call it. */
+  void publishStatus() {
+    if (state == null) {
+      return;
+    }
+    MirrorState.Status latest = state.status();
     if (latest.ready() && !status.state.ready()) {
       log.info("ready with {} keys, as of {}", latest.keys(), Times.shown(latest.cutTime()));
     }
@@ -182,9 +187,7 @@ final class ReplayThread {
             || failed.kind() == StoreException.Kind.INVALID)) {
       throw failed;
     }
-    if (state != null) {
-      publish(state.status());
-    }
+    publishStatus();
     if (status.storeProblem == null && !isStopping) {
       log.warn("{}. Retrying; followers keep their last cut", failed.getMessage());
     }

@@ -24,6 +24,8 @@ final class SyncOptions {
   /** Only Valkey and the import announce a version. */
   private boolean hasVersion;
 
+  private boolean knowsEof;
+
   SyncOptions(String host) {
     this.host = host;
   }
@@ -36,6 +38,11 @@ final class SyncOptions {
     return listeningPort != 0
         && server.hasFieldExpiry() // The formats of Redis and Valkey differ from this feature on.
         && (server.equals(RdbTarget.DEFAULT) || server.isValkey() != hasVersion);
+  }
+
+  /** Whether the client has announced all that a Redis or Valkey replica does. */
+  boolean isReplica() {
+    return listeningPort != 0 && knowsPsync2 && knowsEof;
   }
 
   /** Sets an option, and returns the error reply if it is unknown or its value is invalid. */
@@ -66,7 +73,10 @@ final class SyncOptions {
         }
         content = word.isBlank() ? Content.NOTHING : Content.FUNCTIONS;
       }
-      case "capa" -> knowsPsync2 |= word.equals("psync2");
+      case "capa" -> {
+        knowsPsync2 |= word.equals("psync2");
+        knowsEof |= word.equals("eof");
+      }
       case "version" -> hasVersion = true;
       // A master may ignore these hints. The dump's format is chosen by --for.
       case "rdb-no-compress", "rdb-no-checksum" -> {}

@@ -29,6 +29,7 @@ final class FakeState implements MirrorState {
   final AtomicInteger dumps = new AtomicInteger();
   volatile boolean isReady = true;
   volatile boolean isAtCut = true;
+  volatile boolean needsPontoon;
   volatile Step afterDump = _ -> {};
   volatile StoreException outage;
   volatile List<List<byte[]>> definitions = List.of();
@@ -146,7 +147,7 @@ final class FakeState implements MirrorState {
 
   @Override
   public Status status() {
-    return new Status(isReady, isReady ? 1_000 : 0, keys.size(), 0, 0);
+    return new Status(isReady, isReady ? 1_000 : 0, keys.size(), 0, 0, needsPontoon);
   }
 
   @Override

@@ -70,6 +70,40 @@ class MirrorPortTest {
     assertFalse(client.seemsUnlike(RdbTarget.parse("valkey-9.1")));
   }
 
+  private RespConnection replica() {
+    RespConnection replica = rig.connect();
+    replica.ask("REPLCONF", "listening-port", "6379", "capa", "eof", "capa", "psync2");
+    replica.send("PSYNC", "?", "-1");
+    return replica;
+  }
+
+  @Test
+  void aReplicaGetsNoDumpWithValuesForPontoon() throws Exception {
+    start(Map.of());
+    rig.state.afterDump = _ -> rig.state.needsPontoon = true;
+    assertBegins("-NOMASTERLINK the mirror writes for Pontoon", replica().readHead());
+    rig.follower(); // Other clients of PSYNC still get the feed.
+  }
+
+  @Test
+  void aReplicaGetsNoBatchWithValuesForPontoon() throws Exception {
+    start(Map.of());
+    RespConnection feed = rig.follower();
+    RespConnection replica = replica();
+    assertBegins("+FULLRESYNC", replica.readHead());
+    MirrorRig.dump(replica);
+    rig.state.then(
+        sink -> {
+          FakeState.write(sink, "SET", "a", "1");
+          rig.state.needsPontoon = true;
+          sink.commit();
+        });
+    assertBatch(feed, "a", "1");
+    assertEquals(1, rig.metric(MetricName.MIRROR_DROPPED_FOLLOWERS));
+    assertThrows(RuntimeException.class, replica::read);
+    assertBegins("-NOMASTERLINK the mirror writes for Pontoon", replica().readHead());
+  }
+
   @Test
   void tlsHasTheFlagsOfRedis() throws Exception {
     MirrorConfig config =

@@ -325,6 +325,18 @@ final class FollowerTest {
   }
 
   @Test
+  void valuesThatSomeRedisLacksAreNoticed() throws IOException {
+    start(FollowerProfile.PONTOON, 1 << 30, 1 << 20);
+    archive.write(1, "del " + one);
+    archive.write(1, "hset " + one + " f v");
+    cut();
+    assertFalse(mirror.status().needsPontoon());
+    archive.write(1, "hexpire " + one + " 1000 fields 1 f");
+    cut();
+    assertTrue(mirror.status().needsPontoon());
+  }
+
+  @Test
   void anUnknownTypeStopsTheMirrorOrIsDeleted() throws IOException {
     RdbTarget redis = RdbTarget.parse("redis-8.8");
     start(new FollowerProfile(redis, Set.of(), true), 1 << 30, 1 << 20);

@@ -206,7 +206,7 @@ final class ReservedRuns {
       for (int i = compound.firstCommand(args); i < args.count(); i++) {
         CommandSpec held = compound.command(args, i);
         areKnown &=
-            compound.is(held) || LinkedCommands.mayReach(held)
+            (compound.is(held) || LinkedCommands.mayReach(held))
                 ? addCommands(group, held, CompoundCommand.held(args, i))
                 : namesItsKeys(held);
       }

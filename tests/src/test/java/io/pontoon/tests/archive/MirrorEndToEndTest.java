@@ -113,8 +113,9 @@ final class MirrorEndToEndTest {
   }
 
   private void applyDefinitions(Target follower) {
-    String line = "redis-cli -p %d MIRROR DEFINITIONS | redis-cli -p %d";
-    tools.bash(line.formatted(mirrorPort, follower.port()));
+    tools.bash(
+        "redis-cli -p %d MIRROR DEFINITIONS | redis-cli -p %d"
+            .formatted(mirrorPort, follower.port()));
   }
 
   @Test

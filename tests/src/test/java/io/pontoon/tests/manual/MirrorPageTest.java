@@ -117,9 +117,9 @@ class MirrorPageTest {
     }
     Matcher service = SERVICE.matcher(line);
     if (service.matches()) {
-      String run =
-          "{ %1$s >%2$s.log 2>&1 & echo $! >%2$s.pid; wait; touch %2$s.ended; } >/dev/null 2>&1 &";
-      line = run.formatted(service.group(1), service.group(2));
+      line =
+          "{ %1$s >%2$s.log 2>&1 & echo $! >%2$s.pid; wait; touch %2$s.ended; } >/dev/null 2>&1 &"
+              .formatted(service.group(1), service.group(2));
     } else if (line.contains("--compare-only")) {
       // Terminal would repeat it until it shows the text, but the first run must succeed.
       line = line.replaceFirst(" +# shows (.*)", " | grep $1");

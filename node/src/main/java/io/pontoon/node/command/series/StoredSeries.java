@@ -51,7 +51,7 @@ public final class StoredSeries {
    * Visits the retained samples from one time to another. Returns false if the sink has stopped.
    */
   public boolean scan(long from, long to, SampleSink sink) {
-    return series.count() > 0 && from == series.lastTime()
+    return (series.count() > 0 && from == series.lastTime())
         ? sink.accept(from, series.lastValue())
         : series.scan(from, to, false, sink);
   }

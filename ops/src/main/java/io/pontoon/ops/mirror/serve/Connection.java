@@ -154,7 +154,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Queues bytes, which the end of the current read or the caller flushes. */
   void send(byte[] bytes) {
-    channel.write(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
+    var _ = channel.write(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
   }
 
   void error(String text) {
@@ -199,29 +199,34 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void end() {
     isEnding = true;
     channel.config().setAutoRead(true);
-    channel
-        .writeAndFlush(Unpooled.EMPTY_BUFFER)
-        .addListener(_ -> TlsLayer.closeOutput(channel, channel::shutdownOutput));
+    Runnable shutDown =
+        () -> {
+          var _ = channel.shutdownOutput();
+        };
+    var _ =
+        channel
+            .writeAndFlush(Unpooled.EMPTY_BUFFER)
+            .addListener(_ -> TlsLayer.closeOutput(channel, shutDown));
   }
 
   void drop(String why) {
     log.warn(name + " is disconnected: " + Words.escaped(why));
     isEnding = true;
-    channel.close();
+    var _ = channel.close();
   }
 
   void fail(Throwable cause) {
     if (!isEnding && (feed != null || !(cause instanceof IOException))) {
       drop(describe(cause));
     } else {
-      channel.close();
+      var _ = channel.close();
     }
   }
 
   /** Is called once a second. */
   void tick() {
     if (isEnding && ++endingTicks > Feed.TIMEOUT_TICKS) {
-      channel.close();
+      var _ = channel.close();
     }
   }
 

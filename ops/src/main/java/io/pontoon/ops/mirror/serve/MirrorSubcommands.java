@@ -74,6 +74,7 @@ final class MirrorSubcommands {
               .formatted(name.toLowerCase(Locale.ROOT)));
     } else {
       Args kept = args.copy();
+      @SuppressWarnings("FutureReturnValueIgnored") // The inner future is composed below.
       CompletableFuture<CompletableFuture<byte[]>> begun =
           replay
               .atCut(state -> run(row, state, kept, client))

@@ -92,7 +92,7 @@ final class Port {
             .orElseThrow();
     connections.remove(oldest);
     oldest.refuse("ERR max number of clients reached");
-    oldest.channel().close();
+    var _ = oldest.channel().close();
   }
 
   /** Is called once a second. */

@@ -14,6 +14,7 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class MirrorRig implements AutoCloseable {
     mirror =
         new Mirror(
             options,
-            new InetSocketAddress("127.0.0.1", 0),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new DataDirectory(directory, filling(Disk.class, Disk.lock(directory))),
             (_, progress) -> {
               progress.accept("half of the base");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -89,7 +90,8 @@ class RealFollowersTest {
             new ChannelOutboundHandlerAdapter() {
               @Override
               public void write(ChannelHandlerContext context, Object chunk, ChannelPromise done) {
-                context.write(chunk, done.unvoid().addListener(_ -> context.close()));
+                var _ =
+                    context.write(chunk, done.unvoid().addListener(ChannelFutureListener.CLOSE));
               }
             });
   }

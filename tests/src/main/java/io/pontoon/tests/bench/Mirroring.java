@@ -23,7 +23,7 @@ final class Mirroring {
           "mirror",
           "rows= rounds=3 seconds=4 scale=1 redis= modules=",
           """
-          the mirror's lag, speed, stream and memory, with their targets, in about four minutes
+          the mirror's lag, speed, stream and memory, with their targets, in about seven minutes
           --rows names some of sync, lag, memory, catch-up, jobs, series and filter, separated by commas.
           All rows share three nodes with six groups, an archiver, a mirror and a Redis that follows it.
           The cluster holds 100 MB times --scale. The last three rows have a million waiting jobs,
@@ -40,6 +40,11 @@ final class Mirroring {
   private static final int NODES = 3;
   private static final double RATE = 10e6;
   private static final int LAG_ROUND_FACTOR = 4;
+
+  /** Cold JVMs fall behind, which would hide the mirror's lag. The warm-up ends at this lag. */
+  private static final double ARCHIVE_LAG_SECONDS = 3;
+
+  private static final int WARM_UP_ROUNDS_MAX = 6;
 
   private interface Row {
     void measure(MirrorSetup setup, RedisProcess follower) throws Exception;
@@ -115,24 +120,38 @@ final class Mirroring {
 
   private static void lag(MirrorSetup setup, RedisProcess follower) throws Exception {
     Run run = setup.run;
+    double archiveLag = Double.MAX_VALUE;
+    for (int round = 0; round < WARM_UP_ROUNDS_MAX && archiveLag > ARCHIVE_LAG_SECONDS; round++) {
+      Writer warming = write(setup);
+      archiveLag = sampleLags(setup, follower, new Ratios("s"));
+      warming.stop().complete();
+      setup.await(follower, setup.mark());
+    }
     Ratios lags = new Ratios("s");
     double began = Run.seconds();
-    Writer writer =
-        Writer.overwrite(
-            setup.cluster.port, run.scaled(KEYS), VALUE_BYTES, Integer.MAX_VALUE, RATE);
-    sampleLags(setup, follower, new Ratios("s"));
+    Writer writer = write(setup);
     for (int round = 0; round < run.number("rounds"); round++) {
-      sampleLags(setup, follower, lags);
+      archiveLag = sampleLags(setup, follower, lags);
     }
     double rate = writer.stop().complete().bytes() / (Run.seconds() - began);
     lags.reportAtMost(run, "p99 lag at %.1f MB/s, against the archive's".formatted(rate / 1e6), 2);
     if (rate < 0.95 * RATE) {
       run.fail("the writes did not reach 10 MB/s, so that row does not count");
+    } else if (archiveLag > 2 * ARCHIVE_LAG_SECONDS) {
+      run.fail("the archiver did not keep up, so that row does not count");
     }
   }
 
-  /** The follower's lag is the age of its newest marker. A marker is written every 20 ms. */
-  private static void sampleLags(MirrorSetup setup, RedisProcess follower, Ratios lags) {
+  private static Writer write(MirrorSetup setup) throws Exception {
+    return Writer.overwrite(
+        setup.cluster.port, setup.run.scaled(KEYS), VALUE_BYTES, Integer.MAX_VALUE, RATE);
+  }
+
+  /**
+   * Adds a round, and returns the archive's p99 in seconds. The follower's lag is the age of its
+   * newest marker, which is written every 20 ms.
+   */
+  private static double sampleLags(MirrorSetup setup, RedisProcess follower, Ratios lags) {
     Sample ofFollower = new Sample();
     Sample ofArchive = new Sample();
     double end = Run.seconds() + LAG_ROUND_FACTOR * setup.run.decimal("seconds");
@@ -147,6 +166,7 @@ final class Mirroring {
       }
     }
     lags.add(ofFollower.millis(0.99) / 1e3, ofArchive.millis(0.99) / 1e3);
+    return ofArchive.millis(0.99) / 1e3;
   }
 
   /** Each node holds all data, and is one round. The data's memory includes its unused space. */

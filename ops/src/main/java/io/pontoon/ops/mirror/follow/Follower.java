@@ -45,6 +45,9 @@ public final class Follower implements MirrorState {
   /** The marker, the bases and the timelines are read at one of so many idle polls. */
   private static final int RARE_POLLS = 10;
 
+  /** More waiting entries would only enlarge the heap, which is slow to shrink. */
+  private static final long WAITING_BYTES_MAX = 16 << 20;
+
   private final Timeline timeline;
   private final FollowerFeatures features;
   private final MemoryBound memory;
@@ -187,7 +190,7 @@ public final class Follower implements MirrorState {
       LogObject anchor = current.step();
       if (anchor != null) {
         load = null;
-        feed = new CutFeed(timeline, anchor, cluster(), heapShare);
+        feed = new CutFeed(timeline, anchor, cluster(), Math.min(heapShare, WAITING_BYTES_MAX));
       }
     } catch (IOException failed) {
       if (!ArchiveException.isUnusable(failed)) {

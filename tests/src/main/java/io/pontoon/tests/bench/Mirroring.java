@@ -21,7 +21,7 @@ final class Mirroring {
   static final Workload WORKLOAD =
       new Workload(
           "mirror",
-          "rows= rounds=3 seconds=4 scale=1 redis= modules=",
+          "rows= rounds=3 seconds=4 rate=10 scale=1 redis= modules=",
           """
           the mirror's lag, speed, stream and memory, with their targets, in about seven minutes
           --rows names some of sync, lag, memory, catch-up, jobs, series and filter, separated by commas.
@@ -29,6 +29,7 @@ final class Mirroring {
           The cluster holds 100 MB times --scale. The last three rows have a million waiting jobs,
           10,000 series and a filter of 100 MB; --scale can only shrink those. Each ratio is the median
           of --rounds rounds, in which writes last for --seconds, and four times as long for the lag.
+          --rate is the MB/s that are written while the lag is measured.
           --redis names the directory in which Redis is installed. --modules names one with
           redisbloom.so and redistimeseries.so, without which series and filter are skipped.
           """,
@@ -38,7 +39,6 @@ final class Mirroring {
   private static final int VALUE_BYTES = 1_000;
   private static final int SMALL_BYTES = 64;
   private static final int NODES = 3;
-  private static final double RATE = 10e6;
   private static final int LAG_ROUND_FACTOR = 4;
 
   /** Cold JVMs fall behind, which would hide the mirror's lag. The warm-up ends at this lag. */
@@ -135,8 +135,8 @@ final class Mirroring {
     }
     double rate = writer.stop().complete().bytes() / (Run.seconds() - began);
     lags.reportAtMost(run, "p99 lag at %.1f MB/s, against the archive's".formatted(rate / 1e6), 2);
-    if (rate < 0.95 * RATE) {
-      run.fail("the writes did not reach 10 MB/s, so that row does not count");
+    if (rate < 0.95e6 * run.decimal("rate")) {
+      run.fail("the writes did not reach their rate, so that row does not count");
     } else if (archiveLag > 2 * ARCHIVE_LAG_SECONDS) {
       run.fail("the archiver did not keep up, so that row does not count");
     }
@@ -144,7 +144,11 @@ final class Mirroring {
 
   private static Writer write(MirrorSetup setup) throws Exception {
     return Writer.overwrite(
-        setup.cluster.port, setup.run.scaled(KEYS), VALUE_BYTES, Integer.MAX_VALUE, RATE);
+        setup.cluster.port,
+        setup.run.scaled(KEYS),
+        VALUE_BYTES,
+        Integer.MAX_VALUE,
+        1e6 * setup.run.decimal("rate"));
   }
 
   /**

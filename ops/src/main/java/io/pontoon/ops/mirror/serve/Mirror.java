@@ -138,7 +138,8 @@ public final class Mirror implements Components.Part {
     portNumber = ((InetSocketAddress) listener.localAddress()).getPort();
     replay.start(
         () -> source.open(directory.temp(), status::progress),
-        new BatchWriter(directory, followers, replay, status, config.get(MirrorConfig.BACKLOG_MAX)),
+        new BacklogWriter(
+            directory, followers, replay, status, config.get(MirrorConfig.BACKLOG_MAX)),
         failure -> fail(failure, onFailure));
   }
 

@@ -79,7 +79,7 @@ final class ReplayThread {
     heldUntil = nextPoll;
   }
 
-  void start(Source source, BatchWriter sink, Consumer<Throwable> onFailure) {
+  void start(Source source, BacklogWriter sink, Consumer<Throwable> onFailure) {
     Consumer<Throwable> unlessStopping =
         failure -> {
           if (!isStopping) {
@@ -125,7 +125,7 @@ final class ReplayThread {
     }
   }
 
-  private void run(Source source, BatchWriter sink, Consumer<Throwable> onFailure) {
+  private void run(Source source, BacklogWriter sink, Consumer<Throwable> onFailure) {
     try (sink) {
       while (!isStopping) {
         if (now() >= nextPoll) {
@@ -146,7 +146,7 @@ final class ReplayThread {
     }
   }
 
-  private void poll(Source source, BatchWriter sink) throws IOException {
+  private void poll(Source source, BacklogWriter sink) throws IOException {
     try {
       if (state == null) {
         state = source.open();

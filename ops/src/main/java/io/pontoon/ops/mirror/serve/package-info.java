@@ -2,7 +2,7 @@
  * Serves a {@link io.pontoon.ops.mirror.MirrorState} to followers, as a Redis master would.
  *
  * <p>There are two threads. {@code ReplayThread} owns the state and writes all files: batches
- * through {@code BatchWriter}, and dumps through {@code DumpWriter}. One event loop owns the
+ * through {@code BacklogWriter}, and dumps through {@code DumpWriter}. One event loop owns the
  * connections, the {@code Backlog} and the {@code Followers}, and only reads files. The replay
  * thread hands each complete batch or dump to the loop, and waits until the loop has taken it. So a
  * dump's offset is simply the end of the backlog at that moment.

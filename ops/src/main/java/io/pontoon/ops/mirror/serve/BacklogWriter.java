@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * complete. Owned by the replay thread.
  */
 @NullMarked
-final class BatchWriter implements BatchSink, Closeable {
-  private static final Logger log = LoggerFactory.getLogger(BatchWriter.class);
+final class BacklogWriter implements BatchSink, Closeable {
+  private static final Logger log = LoggerFactory.getLogger(BacklogWriter.class);
   private static final byte[] MULTI = "*1\r\n$5\r\nMULTI\r\n".getBytes(US_ASCII);
   private static final byte[] EXEC = "*1\r\n$4\r\nEXEC\r\n".getBytes(US_ASCII);
   private static final long RETRY_NANOS = 250_000_000;
@@ -48,7 +48,7 @@ final class BatchWriter implements BatchSink, Closeable {
   /** The position of the open batch in its file; -1 if no batch is open. */
   private long batchStart = -1;
 
-  BatchWriter(
+  BacklogWriter(
       DataDirectory directory,
       Followers followers,
       ReplayThread replay,

@@ -177,24 +177,27 @@ final class CommandRows {
 
   private static Effects effects(Map<?, ?> row, int flags, String where) {
     boolean isWrite = (flags & Flag.WRITE.bit()) != 0;
-    check(isWrite == row.containsKey("mirror"), where, "every write, and no other, has 'mirror'");
-    MirrorRule mirror =
-        isWrite ? word(MirrorRule.class, text(row, "mirror", where), where) : MirrorRule.WHOLE;
     if (!isWrite || "internal".equals(row.get("group"))) {
       check(
           !row.containsKey("event") && !row.containsKey("counts"),
           where,
           "only a client's write has 'event' and 'counts'");
-      return new Effects(Effects.Rule.BY_HANDLER, "", Effects.Counts.NONE, mirror);
+      return new Effects(
+          Effects.Rule.BY_HANDLER, "", Effects.Counts.NONE, mirror(row, isWrite, where));
     }
     String event = text(row, "event", where);
     Effects.Counts counts = word(Effects.Counts.class, text(row, "counts", where), where);
     if (event.equals(event.toLowerCase(Locale.ROOT))) {
-      return new Effects(Effects.Rule.NAMED, event, counts, mirror);
+      return new Effects(Effects.Rule.NAMED, event, counts, mirror(row, isWrite, where));
     }
     Effects.Rule rule = word(Effects.Rule.class, event, where);
     check(rule != Effects.Rule.NAMED, where, "give the event's name in lower case");
-    return new Effects(rule, "", counts, mirror);
+    return new Effects(rule, "", counts, mirror(row, isWrite, where));
+  }
+
+  private static MirrorRule mirror(Map<?, ?> row, boolean isWrite, String where) {
+    check(isWrite == row.containsKey("mirror"), where, "every write, and no other, has 'mirror'");
+    return isWrite ? word(MirrorRule.class, text(row, "mirror", where), where) : MirrorRule.WHOLE;
   }
 
   private static long traitBits(Map<?, ?> row, String where) {

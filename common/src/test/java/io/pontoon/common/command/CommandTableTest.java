@@ -109,6 +109,8 @@ class CommandTableTest {
         "\"readonly\"]; \"write\"], \"event\": \"ODD\", \"counts\": \"NONE\"; unknown rule",
         "\"readonly\"]; \"write\"], \"event\": \"get\", \"counts\": \"ALL\"; unknown counts",
         "\"NONE\"; \"NONE\", \"event\": \"get\"; only a client's write",
+        "\"readonly\"]; \"write\"], \"event\": \"get\", \"counts\": \"NONE\"; has 'mirror'",
+        "\"NONE\"; \"NONE\", \"mirror\": \"SAME\"; has 'mirror'",
       })
   void aBadRowIsRefusedWithItsName(String sound, String broken, String complaint) {
     assertEquals(1, CommandTable.parse(ROW).all().size());

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  *     the mirror
  */
 @NullMarked
-public record FollowerProfile(RdbTarget server, Set<ServerModule> modules, boolean skipsUnsupported) {
+public record FollowerProfile(
+    RdbTarget server, Set<ServerModule> modules, boolean skipsUnsupported) {
   /** The modules that {@code --modules} can name. */
   public enum ServerModule {
     JSON,

@@ -245,8 +245,7 @@ final class ReplicaImport {
 
   private void reportMissingWrites() {
     report.incomplete(
-        "stopped without the source's last writes (%s); import again with --flush"
-            .formatted(lag));
+        "stopped without the source's last writes (%s); import again with --flush".formatted(lag));
   }
 
   /** Waits while the replication lag keeps decreasing; returns whether it has reached zero. */

@@ -132,10 +132,10 @@ final class LongPartsTest {
   }
 
   @Test
-  void theManualNamesEveryPart() throws IOException {
-    String manual = Files.readString(ROOT.resolve("ops/docs/testing.md"));
+  void theIndexOfTestsNamesEveryPart() throws IOException {
+    String index = Files.readString(ROOT.resolve("tests/README.md"));
     for (String part : PARTS.keySet()) {
-      assertTrue(manual.contains("| `" + part + "` |"), "testing.md lacks the part " + part);
+      assertTrue(index.contains("| `" + part + "` |"), "tests/README.md lacks the part " + part);
     }
   }
 }

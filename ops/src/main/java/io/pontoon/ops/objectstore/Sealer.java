@@ -32,6 +32,13 @@ public final class Sealer {
   private static final int CHUNK_BYTES = 1 << 20;
   private static final int CHUNK_PREFIX_BYTES = 1 + Integer.BYTES;
   private static final int SAMPLE_BYTES = 32 << 10;
+
+  /**
+   * A sample must shrink by an eighth. The keys and lengths between incompressible values save a few
+   * percent, which is not worth most of the archiver's processor time.
+   */
+  private static final int DEFLATED_SAMPLE_BYTES_MAX = SAMPLE_BYTES - SAMPLE_BYTES / 8;
+
   private static final int KEY_BYTES = 32;
   private static final int DEFLATED = 1;
   private static final int LAST = 2;
@@ -115,12 +122,10 @@ public final class Sealer {
         int length = Math.min(CHUNK_BYTES, content.length - at);
         ByteBuffer chunk = ByteBuffer.wrap(content, at, length).slice();
         at += length;
-        // Deflate is slowest on incompressible data, so a large chunk is compressed only if a
-        // sample of it shrinks.
-        boolean isWorthTrying =
-            length < 4 * SAMPLE_BYTES
-                || deflate(deflater, chunk.slice(length / 2, SAMPLE_BYTES), scratch) >= 0;
-        int deflated = isWorthTrying ? deflate(deflater, chunk.duplicate(), scratch) : -1;
+        int deflated =
+            isWorthDeflating(deflater, chunk, scratch)
+                ? deflate(deflater, chunk.duplicate(), scratch)
+                : -1;
         byte flags = (byte) ((deflated >= 0 ? DEFLATED : 0) | (at == content.length ? LAST : 0));
         byte[] stored =
             guard.protect(flags, deflated >= 0 ? ByteBuffer.wrap(scratch, 0, deflated) : chunk);
@@ -128,6 +133,15 @@ public final class Sealer {
         parts.add(stored);
       } while (at < content.length);
     }
+  }
+
+  /** Deflate is slowest on incompressible data, so a sample decides about a large chunk. */
+  private static boolean isWorthDeflating(Deflater deflater, ByteBuffer chunk, byte[] scratch) {
+    if (chunk.remaining() < 4 * SAMPLE_BYTES) {
+      return true;
+    }
+    int deflated = deflate(deflater, chunk.slice(chunk.remaining() / 2, SAMPLE_BYTES), scratch);
+    return deflated >= 0 && deflated <= DEFLATED_SAMPLE_BYTES_MAX;
   }
 
   /** Returns the compressed length, or -1 if that is not less than the input's. */

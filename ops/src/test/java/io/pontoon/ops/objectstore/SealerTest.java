@@ -41,6 +41,30 @@ class SealerTest {
   }
 
   @Test
+  void chunksAreDeflatedOnlyIfThatSavesMuch() throws Exception {
+    Sealer sealer = Sealer.unencrypted();
+    byte[] largeValues = randomValuesBetweenKeys(1_000);
+    byte[] smallValues = randomValuesBetweenKeys(100);
+    byte[] stored = sealer.seal(NAME, largeValues);
+    byte[] deflated = sealer.seal(NAME, smallValues);
+
+    assertTrue(stored.length > largeValues.length, "deflated for a few percent");
+    assertTrue(deflated.length < smallValues.length * 7 / 8, "not deflated");
+    assertArrayEquals(largeValues, sealer.open(NAME, stored));
+    assertArrayEquals(smallValues, sealer.open(NAME, deflated));
+  }
+
+  /** A log in which only the 32 bytes before each value compress. */
+  private static byte[] randomValuesBetweenKeys(int valueBytes) {
+    byte[] content = new byte[1 << 20];
+    new SplittableRandom(valueBytes).nextBytes(content);
+    for (int at = 0; at + 32 < content.length; at += 32 + valueBytes) {
+      Arrays.fill(content, at, at + 32, (byte) 'k');
+    }
+    return content;
+  }
+
+  @Test
   void objectsOfTheFirstFormatOpen() throws Exception {
     String plain =
         "UE9OVE9PTkEALAABAAAAyAAAAAAAAAAAAAp2MS90L2xvZy8xAAAAAEZ3hHoDAAAAE0tUKE5NLkot0VFIHNIsALuJAv4=";

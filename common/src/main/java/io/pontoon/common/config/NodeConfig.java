@@ -282,6 +282,13 @@ public final class NodeConfig {
           "0",
           "data size above which writes fail with OOM; 0: derived from the machine's or container's"
               + " memory");
+  public static final Setting<Long> TIERING_DATA_MAX =
+      Setting.of(
+          "tiering.data-max",
+          size("0", "16tb"),
+          "0",
+          "data size that the node holds by moving idle values to disk, about ten times memory.max"
+              + " at most; 0: all data stays in memory");
   public static final Setting<Long> MEMORY_BUFFERS_MAX =
       Setting.of(
           "memory.buffers-max",
@@ -426,6 +433,7 @@ public final class NodeConfig {
                   MEMORY_BUFFERS_MAX,
                   MEMORY_POLICY,
                   MEMORY_SAMPLES,
+                  TIERING_DATA_MAX,
                   SWEEP_INTERVAL,
                   SESSION_MAX,
                   SESSION_EXPIRY,

@@ -43,6 +43,11 @@ public interface Disk extends Closeable {
    */
   Disk directory(String name) throws IOException;
 
+  /** False if {@link #directory} would certainly create one. */
+  default boolean mayHaveDirectory(String name) {
+    return true;
+  }
+
   /**
    * Bytes that can still be written to the file system that this directory is on, by all together;
    * {@link Long#MAX_VALUE} when there is no bound.

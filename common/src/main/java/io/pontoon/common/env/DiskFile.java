@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One open file, addressed by position. Owned by one thread at a time. Direct buffers spare a copy.
+ * One open file, addressed by position. Owned by one thread at a time, though another may {@link
+ * #sync} it. Direct buffers spare a copy.
  */
 public interface DiskFile extends Closeable {
   String name();
@@ -35,6 +36,14 @@ public interface DiskFile extends Closeable {
    */
   default void reserve(long size) throws IOException {
     allocate(size);
+  }
+
+  /**
+   * Maps the first {@code size} bytes of the file, which may make it sparse. The mapping outlives
+   * the file's closing. A writable one needs {@link #reserve} first, and need not be durable.
+   */
+  default FileMapping map(long size, boolean isWritable) throws IOException {
+    throw new IOException(name() + " cannot be mapped");
   }
 
   /** Cuts the file; durable after {@link #sync}. */

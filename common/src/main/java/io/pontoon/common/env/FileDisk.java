@@ -113,6 +113,11 @@ final class FileDisk implements Disk {
   }
 
   @Override
+  public boolean mayHaveDirectory(String name) {
+    return Files.isDirectory(resolve(name));
+  }
+
+  @Override
   public long freeBytes() {
     return directory.toFile().getUsableSpace();
   }
@@ -225,6 +230,11 @@ final class FileDisk implements Disk {
       if (channel.size() < size && !FileSpace.reserve(path, size)) {
         allocate(size);
       }
+    }
+
+    @Override
+    public FileMapping map(long size, boolean isWritable) throws IOException {
+      return SystemMapping.of(path, channel, size, isWritable);
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/** Takes room on the disk for a file without writing to it, which Java has no call for. */
+/** The system calls for files that Java lacks: reserving disk space, and advice on a mapping. */
 final class FileSpace {
   private static final int WRITE_ONLY = 1;
   private static final int NO_SPACE = 28;
@@ -30,8 +30,41 @@ final class FileSpace {
               ValueLayout.JAVA_LONG));
   private static final MethodHandle CLOSE =
       bind("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+  private static final MethodHandle ADVISE =
+      bind(
+          "madvise",
+          FunctionDescriptor.of(
+              ValueLayout.JAVA_INT,
+              ValueLayout.JAVA_LONG,
+              ValueLayout.JAVA_LONG,
+              ValueLayout.JAVA_INT));
+  private static final MethodHandle PAGE_SIZE =
+      bind("getpagesize", FunctionDescriptor.of(ValueLayout.JAVA_INT));
+  private static final int USUAL_PAGE = 4096;
 
   private FileSpace() {}
+
+  static int pageBytes() {
+    try {
+      return PAGE_SIZE == null ? USUAL_PAGE : (int) PAGE_SIZE.invokeExact();
+    } catch (Throwable broken) {
+      throw asError(broken);
+    }
+  }
+
+  /** Calls {@code madvise}; returns false if it fails, or the system is not Linux. */
+  static boolean advise(long address, long bytes, int advice) {
+    try {
+      return ADVISE != null && (int) ADVISE.invokeExact(address, bytes, advice) == 0;
+    } catch (Throwable broken) {
+      throw asError(broken);
+    }
+  }
+
+  /** A method handle declares Throwable, but these throw only errors. */
+  private static Error asError(Throwable broken) {
+    return broken instanceof Error e ? e : new AssertionError(broken);
+  }
 
   /**
    * Returns false when this system cannot do it; the file may have grown then, or not.
@@ -51,8 +84,8 @@ final class FileSpace {
       }
       error = (int) ALLOCATE.invokeExact(file, 0L, size);
       int ignored = (int) CLOSE.invokeExact(file);
-    } catch (Throwable broken) { // a method handle declares it; only errors come out of these
-      throw broken instanceof Error e ? e : new AssertionError(broken);
+    } catch (Throwable broken) {
+      throw asError(broken);
     }
     if (error == NO_SPACE || error == QUOTA_EXCEEDED) {
       throw new Disk.NoSpaceException(path.toString());

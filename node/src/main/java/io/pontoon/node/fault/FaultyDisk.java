@@ -1,5 +1,6 @@
 package io.pontoon.node.fault;
 
+import io.pontoon.common.env.FileMapping;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
@@ -58,6 +59,11 @@ final class FaultyDisk implements Disk {
   @Override
   public Disk directory(String name) throws IOException {
     return new FaultyDisk(sound.directory(name), faults, clock);
+  }
+
+  @Override
+  public boolean mayHaveDirectory(String name) {
+    return sound.mayHaveDirectory(name);
   }
 
   @Override
@@ -157,6 +163,11 @@ final class FaultyDisk implements Disk {
         throw noSpace(file);
       }
       file.reserve(size);
+    }
+
+    @Override
+    public FileMapping map(long size, boolean isWritable) throws IOException {
+      return file.map(size, isWritable);
     }
 
     @Override

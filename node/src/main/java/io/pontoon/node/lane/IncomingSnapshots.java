@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.node.store.Tiering;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.lane.wire.SnapshotChunk.Reply.State;
@@ -77,6 +78,9 @@ final class IncomingSnapshots {
     /** The memory of the state that this snapshot replaces. */
     final long replacedBytes;
 
+    /** The part of it that cannot go cold; 0 without tiering. */
+    final long replacedFixedBytes;
+
     /** Set by the disk thread: how much of the file is loaded, and the memory that takes. */
     volatile long loadedBytes;
 
@@ -99,6 +103,8 @@ final class IncomingSnapshots {
       this.fingerprint = offer.fingerprint();
       this.size = offer.size();
       this.replacedBytes = replica.machine().usedBytes();
+      Tiering tiering = replica.machine().tiering();
+      this.replacedFixedBytes = tiering == null ? 0 : tiering.usage().fixedBytes();
     }
 
     boolean isOf(SnapshotChunk chunk) {
@@ -336,7 +342,8 @@ final class IncomingSnapshots {
   private void checkMemory(Stream stream, StateMachine machine, int loaded) throws IOException {
     stream.loadedBytes = stream.loadedBytes + loaded;
     stream.usedBytes = machine.usedBytes();
-    if (!parts.snapshotMemory().raise(stream.id.group(), stream.usedBytes - stream.replacedBytes)) {
+    if (!parts.snapshotMemory().raise(stream.id.group(), stream.usedBytes - stream.replacedBytes)
+ || (machine.tiering() != null && parts.snapshotMemory().exceedsMemory(stream.replacedFixedBytes))) {
       stream.overflowed = true;
       throw new IOException("it does not fit memory.max; raise that, or add a node");
     }

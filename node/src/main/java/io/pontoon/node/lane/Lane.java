@@ -1,5 +1,7 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.node.store.memory.ColdReadError;
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerPauses;
@@ -84,6 +86,9 @@ public final class Lane implements ReplicaHost {
   private final LaneCompaction compaction;
   private final LaneTicker laneTicker;
 
+  /** Null without tiering. */
+  private final LaneSweep sweep;
+
   /** The groups' part of the settings in the newest map. */
   private ClusterSettings settings = ClusterSettings.DEFAULTS;
 
@@ -133,6 +138,8 @@ public final class Lane implements ReplicaHost {
             at -> log().stalledNanos(at));
     this.search = new LaneSearch(this, laneTicker.memory());
     this.compaction = new LaneCompaction(this, laneTicker.memory(), snapshots::heldBytes);
+    NodeTier tier = parts.memory().tier();
+    this.sweep = tier == null ? null : new LaneSweep(this, compaction, tier);
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);
@@ -274,7 +281,8 @@ public final class Lane implements ReplicaHost {
 
   /**
    * An exception here means that a replica's state or its promises may be wrong: the replica must
-   * not go on, and so neither must the node.
+   * not go on, and so neither must the node. The JVM throws {@link InternalError} if a mapped file
+   * cannot be read.
    */
   void guarded(Runnable work) {
     if (closed) {
@@ -282,7 +290,7 @@ public final class Lane implements ReplicaHost {
     }
     try {
       work.run();
-    } catch (RuntimeException | AssertionError broken) {
+    } catch (RuntimeException | AssertionError | ColdReadError | InternalError broken) {
       closed = true;
       pause.endTurn();
       parts.fatal().accept(new IllegalStateException("a lane has failed: " + broken, broken));
@@ -296,6 +304,9 @@ public final class Lane implements ReplicaHost {
     archive.tick(now);
     search.tick(now);
     compaction.tick();
+    if (sweep != null) {
+      sweep.tick();
+    }
     peers.releaseEffects();
     cycle();
   }
@@ -439,6 +450,11 @@ public final class Lane implements ReplicaHost {
   /** Monotonic nanoseconds, as of the last {@link #readClock}. */
   long now() {
     return now;
+  }
+
+  /** The cluster's time of day, as of the last {@link #readClock}. */
+  long wallMillis() {
+    return wallMillis;
   }
 
   private void drainInbox() {
@@ -714,7 +730,7 @@ public final class Lane implements ReplicaHost {
 
   @Override
   public boolean awaitsMemory() {
-    return laneTicker.memory().awaitsEviction() || compaction.holdsWriters();
+    return laneTicker.memory().awaitsEviction() || compaction.holdsWriters() || (sweep != null && sweep.holdsWriters());
   }
 
   @Override

@@ -124,7 +124,7 @@ final class LaneCompaction {
   void review() {
     memory.measureIfChangedBy(step);
     long change =
-        Math.abs(replicas.usedBytes() - reported.used())
+        Math.abs(replicas.hotBytes() - reported.used())
             + Math.abs(replicas.slackBytes() + indexSlack - reported.slack());
     if (change >= step) {
       report();
@@ -150,7 +150,7 @@ final class LaneCompaction {
   private void report() {
     ResidentMemory.Use use =
         new ResidentMemory.Use(
-            replicas.usedBytes(),
+            replicas.hotBytes(),
             replicas.slackBytes() + indexSlack,
             Math.max(0, reclaimableBytes() - (isPaused ? stuckBytes : 0)),
             heldBytes.getAsLong());

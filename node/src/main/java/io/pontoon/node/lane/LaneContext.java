@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.node.store.memory.ColdReadError;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.env.Clock;
 import io.pontoon.node.lane.capacity.BufferBudget;
@@ -56,7 +57,7 @@ public record LaneContext(
             () -> {
               try {
                 work.run();
-              } catch (RuntimeException | AssertionError broken) {
+              } catch (RuntimeException | AssertionError | ColdReadError | InternalError broken) {
                 fatal.accept(
                     new IllegalStateException("a file operation failed: " + broken, broken));
               }

@@ -174,7 +174,8 @@ public final class ReplicaRecovery {
       }
       // The log has the history that made the memory sparse.
       long reclaimable = machine.reclaimableBytes();
-      if (reclaimable > COMPACTED_BYTES_MIN && reclaimable > machine.usedBytes() / 16) {
+      long hot = machine.usedBytes() - machine.savedBytes();
+      if (reclaimable > COMPACTED_BYTES_MIN && reclaimable > hot / 16) {
         machine.compactors().forEach(Compactor::run);
       }
     }

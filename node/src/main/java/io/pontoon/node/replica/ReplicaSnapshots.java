@@ -176,7 +176,8 @@ public final class ReplicaSnapshots {
   }
 
   private ReplayCost.State state() {
-    return new ReplayCost.State(replica.machine().storedBytes(), replica.machine().keys());
+    StateMachine machine = replica.machine();
+    return new ReplayCost.State(machine.storedBytes(), machine.keys(), machine.savedBytes());
   }
 
   private boolean isDueByTime() {

@@ -1,5 +1,6 @@
 package io.pontoon.node.server;
 
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.protocol.archive.ReplaySettings;
@@ -22,7 +23,10 @@ public final class KeyspaceStateMachines {
 
   private final ReplaySettings settings;
   private final CommandTable table = CommandTable.standard();
-  private final Commands commands = new Commands(table);
+  private final Commands commands;
+
+  /** Null if all values stay in memory. */
+  private final ColdTier tier;
 
   public KeyspaceStateMachines(NodeConfig config) {
     this(
@@ -34,6 +38,19 @@ public final class KeyspaceStateMachines {
 
   public KeyspaceStateMachines(ReplaySettings settings) {
     this.settings = settings;
+    this.commands = new Commands(table);
+    this.tier = null;
+  }
+
+  private KeyspaceStateMachines(KeyspaceStateMachines other, ColdTier tier) {
+    this.settings = other.settings;
+    this.commands = other.commands;
+    this.tier = tier;
+  }
+
+  /** A factory whose states move idle values to this tier's files; null for none. */
+  public KeyspaceStateMachines withTier(ColdTier shared) {
+    return new KeyspaceStateMachines(this, shared);
   }
 
   /** {@code seed}: of the index of keys; each replica may have another. */
@@ -43,10 +60,12 @@ public final class KeyspaceStateMachines {
 
   /** See {@link GroupInfo#slotsAtFirst}. */
   public KeyspaceStateMachine create(boolean slotsAtFirst, long seed) {
+    Keyspace keyspace = new Keyspace(seed, settings.countsUse());
+    keyspace.useTier(tier);
     return new KeyspaceStateMachine(
         table,
         commands,
-        new Keyspace(seed, settings.countsUse()),
+        keyspace,
         LIMITS,
         settings.sessionMax(),
         settings.sessionExpiryMillis(),

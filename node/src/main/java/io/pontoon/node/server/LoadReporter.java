@@ -32,7 +32,6 @@ final class LoadReporter implements Supplier<LoadReport> {
   private final Lanes lanes;
   private final Disk disk;
   private final Supplier<ClusterMap> map;
-  private final long memoryMax;
   private final int replicasMax;
   private final List<LaneLoad> loads;
 
@@ -40,12 +39,13 @@ final class LoadReporter implements Supplier<LoadReport> {
     this.lanes = lanes;
     this.disk = disk;
     this.map = map;
-    memoryMax = config.get(NodeConfig.MEMORY_MAX);
+    long memoryMax = config.get(NodeConfig.MEMORY_MAX);
     long byHeap = NodeSettings.bufferBytes(config) / BUFFERS_OF_REPLICA;
     long fit = memoryMax == 0 ? byHeap : Math.min(byHeap, memoryMax / MEMORY_OF_REPLICA);
     replicasMax = Math.clamp(fit, REPLICAS_MIN, REPLICAS_MAX);
     long largeBytes = GroupSize.describedFrom(config.groupBytesMax(), memoryMax);
-    loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes, memoryMax)).toList();
+    long dataMax = Math.max(memoryMax, config.get(NodeConfig.TIERING_DATA_MAX));
+    loads = lanes.all().stream().map(lane -> new LaneLoad(lane, largeBytes, dataMax)).toList();
   }
 
   /** Exports the lanes' measurements, which the controller's polls refresh. */
@@ -80,7 +80,7 @@ final class LoadReporter implements Supplier<LoadReport> {
     }
     return new LoadReport(
         used,
-        memoryMax,
+        lanes.all().getFirst().parts().memory().ownMax(),
         lanes.evictsAnyKey(),
         disk.freeBytes(),
         disk.totalBytes(),

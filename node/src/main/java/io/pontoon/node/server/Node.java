@@ -1,5 +1,6 @@
 package io.pontoon.node.server;
 
+import java.util.function.UnaryOperator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.NetUtil;
 import io.pontoon.common.config.NodeConfig;
@@ -159,7 +160,7 @@ public final class Node implements AutoCloseable {
       ClusterMap stored = new NodeFiles(disk).map();
       clusterId.learn(stored == null ? 0 : stored.clusterId());
       List<Mark> marks = OriginalSearch.run(config, ports, stored);
-      opened = new NodeCore(config, ports, progress);
+      opened = new NodeCore(config, ports, progress, UnaryOperator.identity());
       opened.refuseIfOlderThan(marks);
       opened.onMap(map -> clusterId.learn(map.clusterId()));
       opened.certificateExpiry(tls::expiry);
@@ -325,8 +326,11 @@ public final class Node implements AutoCloseable {
     try {
       files.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       core.wal().close();
+      if (core.tier() != null) {
+        core.tier().files().close();
+      }
     } catch (IOException failed) {
-      logger.warn("closing the log: {}", failed.getMessage());
+      logger.warn("closing the files: {}", failed.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

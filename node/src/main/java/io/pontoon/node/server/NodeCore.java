@@ -1,5 +1,9 @@
 package io.pontoon.node.server;
 
+import java.util.function.UnaryOperator;
+import io.pontoon.node.store.memory.ColdReadError;
+import io.pontoon.node.lane.tier.TierLimits;
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.FileFailure;
@@ -78,6 +82,10 @@ public final class NodeCore {
   private final Metrics metrics;
   private VitalsMeter vitals;
   private final Wal wal;
+
+  /** Null without tiering. */
+  private final NodeTier tier;
+
   private final SnapshotRateLimiter snapshotShare;
   private final DiskSpace diskSpace;
   private final SyncTimes syncTimes;
@@ -104,10 +112,18 @@ public final class NodeCore {
    * @throws IOException when it belongs to another node, or is damaged; the message is one line
    */
   public NodeCore(NodeConfig config, NodePorts ports) throws IOException {
-    this(config, ports, new StartProgress(config.get(NodeConfig.NODE_ID)));
+    this(config, ports, UnaryOperator.identity());
   }
 
-  NodeCore(NodeConfig config, NodePorts ports, StartProgress start) throws IOException {
+  /** {@code tierLimits} lets a test have cold values in little data. */
+  public NodeCore(NodeConfig config, NodePorts ports, UnaryOperator<TierLimits> tierLimits)
+      throws IOException {
+    this(config, ports, new StartProgress(config.get(NodeConfig.NODE_ID)), tierLimits);
+  }
+
+  NodeCore(
+      NodeConfig config, NodePorts ports, StartProgress start, UnaryOperator<TierLimits> tierLimits)
+      throws IOException {
     this.config = config;
     this.ports = ports;
     this.metrics =
@@ -126,6 +142,7 @@ public final class NodeCore {
     membership.finder().follow(maps.map().nodes());
     start.users(maps.map().users());
     new StartReporter(start, ports).start(maps.map(), membership.finder(), hello());
+    tier = NodeSettings.openTier(config, ports, tierLimits, this::fail);
     // First, since it deletes what is only half written: the log may need that space to begin.
     SnapshotStore snapshots =
         SnapshotStore.open(ports.disk().directory("snapshots"), NodeSettings.clusterId(config));
@@ -136,11 +153,10 @@ public final class NodeCore {
       List<PeerLinks> links = makeLinks();
       leaderBroadcast.lanes(links.size());
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
-      replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
+      replicaLoader =
+          new ReplicaLoader(config, first, ports.randomness(), snapshots, tier, this::agreed);
       lanes = new Lanes(makeLanes(snapshots, links, heartbeat), ports.machine());
-      if (nodeIdentity.isMember()) {
-        replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
-      }
+      openReplicas(start);
       opened = true;
     } catch (WalDamagedException | SnapshotDamagedException damaged) {
       throw new IOException(damaged.getMessage() + "; " + files.wayOut(), damaged);
@@ -161,6 +177,24 @@ public final class NodeCore {
             id(), lanes, maps, nodeIdentity, ports, membership::isAlive, leaderBroadcast::leader);
     seeds = new Seeds(config, membership.network(), maps, hello(), nodeIdentity);
     registerGauges();
+  }
+
+  private void openReplicas(StartProgress start) throws IOException {
+    try {
+      if (nodeIdentity.isMember()) {
+        replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
+      }
+    } catch (ColdReadError unreadable) {
+      throw new IOException(unreadable.getMessage(), unreadable);
+    }
+    if (tier != null) {
+      tier.starting(false);
+    }
+  }
+
+  /** Null without tiering. */
+  public NodeTier tier() {
+    return tier;
   }
 
   private void registerGauges() {
@@ -387,7 +421,7 @@ public final class NodeCore {
             id(),
             config.get(NodeConfig.MEMORY_MAX),
             config.get(NodeConfig.MEMORY_POLICY),
-            config.get(NodeConfig.MEMORY_SAMPLES));
+            config.get(NodeConfig.MEMORY_SAMPLES), tier);
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
     NodeMeters.gauges(metrics, memory.resident());
     BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
@@ -395,10 +429,10 @@ public final class NodeCore {
     SearchUsage search = NodeMeters.search(metrics);
     TransferLimit transfers = new TransferLimit(config.get(NodeConfig.SNAPSHOT_TRANSFERS_MAX));
     long memoryMax = config.get(NodeConfig.MEMORY_MAX);
-    SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes);
+    SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes, tier);
     NodeFitness fitness =
         new NodeFitness(
-            diskSpace, syncTimes, memory, memoryMax, ports.clock()::monotonicNanos, warmUp());
+            diskSpace, syncTimes, memory, ports.clock()::monotonicNanos, warmUp());
     ProgressBoard progress = new ProgressBoard(id());
     List<Lane> made = new ArrayList<>();
     for (Scheduler loop : ports.loops()) {

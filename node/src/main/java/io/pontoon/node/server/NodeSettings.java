@@ -1,5 +1,10 @@
 package io.pontoon.node.server;
 
+import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
+import io.pontoon.node.lane.tier.TierLimits;
+import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.lane.tier.ColdDirectory;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
@@ -240,5 +245,37 @@ final class NodeSettings {
         (config.get(NodeConfig.RAFT_HIBERNATE_AFTER) + tick - 1) / tick,
         config.get(NodeConfig.RAFT_BATCH_INTERVAL) * 1_000_000L,
         seed);
+  }
+
+  /**
+   * Deletes the cold values of an earlier run, also if tiering is now off. Returns the tier of a
+   * starting node, or null without tiering.
+   */
+  static NodeTier openTier(
+      NodeConfig config,
+      NodePorts ports,
+      UnaryOperator<TierLimits> change,
+      Consumer<Exception> fatal)
+      throws IOException {
+    Disk disk = ports.disk();
+    long dataMax = config.get(NodeConfig.TIERING_DATA_MAX);
+    if (dataMax == 0) {
+      if (disk.mayHaveDirectory(ColdDirectory.NAME)) {
+        ColdDirectory.empty(disk.directory(ColdDirectory.NAME));
+      }
+      return null;
+    }
+    TierLimits limits = change.apply(TierLimits.of(config.get(NodeConfig.MEMORY_MAX), dataMax));
+    ColdDirectory files =
+        ColdDirectory.open(
+            disk.directory(ColdDirectory.NAME),
+            ports.files(),
+            ports.clock(),
+            segmentBytes(config, disk.totalBytes()),
+            limits.unsyncedMax(),
+            fatal);
+    NodeTier tier = new NodeTier(limits, files);
+    tier.starting(true);
+    return tier;
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.node.server;
 
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.topology.ClusterMap;
@@ -50,6 +51,7 @@ final class ReplicaLoader implements ReplicaOpener {
 
   /**
    * @param first the map that the meta group begins with
+   * @param tier null without tiering
    * @param agreed is told each map that the meta group agrees on
    */
   ReplicaLoader(
@@ -57,6 +59,7 @@ final class ReplicaLoader implements ReplicaOpener {
       ClusterMap first,
       Randomness randomness,
       SnapshotStore snapshots,
+      ColdTier tier,
       Consumer<ClusterMap> agreed) {
     this.config = config;
     this.first = first;
@@ -65,7 +68,7 @@ final class ReplicaLoader implements ReplicaOpener {
     this.snapshots = snapshots;
     this.factory = new ReplicaFactory(snapshots, NodeSettings.shard(config));
     this.agreed = agreed;
-    this.machines = new KeyspaceStateMachines(config);
+    this.machines = new KeyspaceStateMachines(config).withTier(tier);
   }
 
   @Override

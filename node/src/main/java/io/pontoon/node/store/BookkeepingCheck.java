@@ -1,5 +1,9 @@
 package io.pontoon.node.store;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.pontoon.node.store.index.Stub;
+import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.index.Cell;
@@ -26,6 +30,13 @@ public final class BookkeepingCheck {
   private long cellBytes;
   private long entries;
   private long misplaced;
+  private long allEntries;
+  private long stubs;
+  private long savedBytes;
+  private long movableBytes;
+
+  /** The bytes of the cold values, by the number of their file. */
+  private final Map<Integer, Long> coldBytes = new TreeMap<>();
 
   private BookkeepingCheck(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -49,7 +60,7 @@ public final class BookkeepingCheck {
   }
 
   private void countSlot(int slot) {
-    long bytesBefore = cellBytes;
+    long bytesBefore = cellBytes + savedBytes;
     long sessionsBefore = keys[Database.SESSIONS];
     for (int part : new int[] {slot, Pages.part(slot)}) {
       entries = 0;
@@ -58,8 +69,8 @@ public final class BookkeepingCheck {
     }
     long sessions = keys[Database.SESSIONS] - sessionsBefore;
     compare("sessions of slot", slot, databases.sessions(slot), sessions);
-    compare(
-        "bytes of slot", slot, keyspace.writer().slotBytes().get(slot), cellBytes - bytesBefore);
+    long bytes = cellBytes + savedBytes - bytesBefore;
+    compare("bytes of slot", slot, keyspace.writer().slotBytes().get(slot), bytes);
   }
 
   private void countEntry(int part, long entry) {
@@ -73,7 +84,9 @@ public final class BookkeepingCheck {
     boolean isPlaced =
         part == (type.isKey() ? slot : Pages.part(slot))
             && index.find(part, index.hash(name, 0, name.length), name, 0, name.length) == entry
-            && Cell.size(cell) <= keyspace.arena().capacity(entry);
+            && (Cell.isStub(cell) ? Stub.size(cell) : Cell.size(cell))
+ <= keyspace.arena().capacity(entry);
+    countCold(cell);
     if (type.isKey()) {
       keys[databases.of(cell)]++;
     } else if (type == ValueType.LAZY_FREE) {
@@ -87,7 +100,34 @@ public final class BookkeepingCheck {
     misplaced += isPlaced ? 0 : 1;
   }
 
+  private void countCold(long cell) {
+    Tiering tiering = keyspace.tiering();
+    allEntries++;
+    if (Cell.isStub(cell)) {
+      stubs++;
+      savedBytes += ColdValues.savedBy(cell);
+      coldBytes.merge(Stub.file(Stub.body(cell)), (long) Cell.valueLength(cell), Long::sum);
+    } else if (tiering != null && tiering.values().isMovable(cell)) {
+      movableBytes += Cell.valueLength(cell);
+    }
+  }
+
+  private void compareCold() {
+    Tiering tiering = keyspace.tiering();
+    compare("stubs", tiering == null ? 0 : tiering.values().stubs(), stubs);
+    if (tiering != null) {
+      ColdValues values = tiering.values();
+      compare("entries for tiering", values.entries(), allEntries);
+      compare("bytes that stubs save", values.savedBytes(), savedBytes);
+      compare("bytes that may go cold", values.movableBytes(), movableBytes);
+      compare("cold bytes", values.coldBytes(), coldBytes.values().stream().reduce(0L, Long::sum));
+      coldBytes.forEach(
+          (file, bytes) -> compare("live bytes of cold file", file, values.liveBytes(file), bytes));
+    }
+  }
+
   private void compareTotals() {
+    compareCold();
     HiddenSlots none = new HiddenSlots();
     long allKeys = keys[0];
     long allExpiring = expiring[0];

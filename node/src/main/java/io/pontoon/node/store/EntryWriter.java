@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.Stub;
+import io.pontoon.node.store.cold.ColdValues;
 import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.ring.PrefixRules;
@@ -64,6 +66,9 @@ public final class EntryWriter {
   /** Null unless the simulator has asked for it. */
   private RunningDigest runningDigest;
 
+  /** Null without tiering. */
+  private ColdValues cold;
+
   private final TypeIndexes indexes;
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
@@ -89,6 +94,42 @@ public final class EntryWriter {
   void during(SnapshotCursor cursor, int mark) {
     snapshot = cursor;
     epoch = mark;
+  }
+
+  /** Sets where the cold values are, while there are no entries yet. */
+  void tieredBy(ColdValues values) {
+    cold = values;
+  }
+
+  /** Null without tiering. */
+  ColdValues cold() {
+    return cold;
+  }
+
+  /** The address from which a cell's value can be read, whether it is hot or cold. */
+  long valueAt(long cell) {
+    return Cell.isStub(cell) ? cold.load(cell) : Cell.valueAt(cell);
+  }
+
+  /** A page was looked up. Only tiering needs to know when pages are used. */
+  void usedPage(long cell) {
+    if (cold != null) {
+      Cell.access(cell, use.again(Cell.access(cell)));
+    }
+  }
+
+  /**
+   * Puts another cell with the same content in an entry's place, and frees the entry's cell. As in
+   * a compaction, no listener is told.
+   */
+  void exchange(long entry, long other) {
+    locate(entry);
+    countCold(entry, placedSlot, -1);
+    count(placedSlot, arena.capacity(other) - arena.capacity(entry));
+    countCold(other, placedSlot, 1);
+    index.replace(placedSlot, placedHash, entry, other);
+    relocated(entry, other);
+    arena.free(entry);
   }
 
   /** From now on a walk is under way; null: none is. */
@@ -193,14 +234,32 @@ public final class EntryWriter {
       int valueOffset,
       int valueLength,
       long expireAt) {
+    return put(
+        type, slot, key, keyOffset, keyLength, value, valueOffset, valueLength, expireAt, false);
+  }
+
+  /** {@code isStub}: {@code value} holds the body of a {@link Stub} for a value of this length. */
+  long put(
+      ValueType type,
+      int slot,
+      byte[] key,
+      int keyOffset,
+      int keyLength,
+      byte[] value,
+      int valueOffset,
+      int valueLength,
+      long expireAt,
+      boolean isStub) {
     long hash = index.hash(key, keyOffset, keyLength);
     long before = index.find(slot, hash, key, keyOffset, keyLength);
-    long size = Cell.size(keyLength, valueLength, expireAt != Keyspace.NO_EXPIRY);
+    int stored = isStub ? Stub.BODY : valueLength;
+    long size =
+        Cell.size(keyLength, valueLength, expireAt != Keyspace.NO_EXPIRY) - valueLength + stored;
     long entry = before;
     int used = use.first();
     if (before == Keyspace.ABSENT) {
       traffic.grow(valueLength);
-      entry = allocate(slot, size);
+      entry = allocate(slot, size, isStub ? 0 : valueLength);
     } else {
       traffic.grow(valueLength - Cell.valueLength(arena.address(before)));
       used = use.again(Cell.access(arena.address(before)));
@@ -210,8 +269,9 @@ public final class EntryWriter {
       index.changeExpiry(slot, hash, Cell.expireAt(arena.address(before)), expireAt);
       if (arena.capacity(before) != CellArena.capacityFor(size)
           || arena.hasOffer()
+          || isStub
           || needed(before, slot, hash)) {
-        entry = allocate(slot, size);
+        entry = allocate(slot, size, isStub ? 0 : valueLength);
         index.replace(slot, hash, before, entry);
         dispose(before, slot, hash);
       }
@@ -220,7 +280,10 @@ public final class EntryWriter {
     Cell.begin(cell, type.code, keyLength, valueLength, expireAt, used, epoch);
     NativeMemory.copyIn(key, keyOffset, Cell.keyAt(cell), keyLength);
     if (value != null) {
-      NativeMemory.copyIn(value, valueOffset, Cell.valueAt(cell), valueLength);
+      NativeMemory.copyIn(value, valueOffset, Cell.valueAt(cell), stored);
+    }
+    if (isStub) {
+      Cell.markStub(cell);
     }
     if (before == Keyspace.ABSENT) {
       insert(entry, cell, slot, hash, expireAt);
@@ -228,16 +291,20 @@ public final class EntryWriter {
         pages.ids().add(slot - Slots.COUNT, Pages.id(key, keyOffset));
       }
     }
+    announce(type, key, keyOffset, keyLength);
+    indexes.stored(type, cell, hash);
+    made(entry, slot, hash);
+    place(entry, slot, hash);
+    return entry;
+  }
+
+  private void announce(ValueType type, byte[] key, int keyOffset, int keyLength) {
     if (observer != null && type.isKey()) {
       observer.changed(key, keyOffset, keyLength);
     }
     if (type == ValueType.LAZY_FREE) {
       pages.added(key, keyOffset);
     }
-    indexes.stored(type, cell, hash);
-    made(entry, slot, hash);
-    place(entry, slot, hash);
-    return entry;
   }
 
   private void insert(long entry, long cell, int slot, long hash, long expireAt) {
@@ -352,17 +419,19 @@ public final class EntryWriter {
     int length = from + count + rest;
     long size = Cell.size(keyLength, length, Cell.expiring(cell));
     long spliced = entry;
+    long value = valueAt(cell);
     long to = cell;
     if (Cell.wide(cell) != Cell.needsWide(keyLength, length)
         || arena.capacity(entry) != CellArena.capacityFor(size)
         || needed(entry, slot, hash)) {
-      spliced = allocate(slot, size);
+      spliced = allocate(slot, size, length);
       to = arena.address(spliced);
       int access = Cell.access(cell);
       Cell.begin(to, Cell.type(cell), keyLength, length, Cell.expireAt(cell), access, epoch);
-      NativeMemory.copy(Cell.keyAt(cell), Cell.keyAt(to), (long) keyLength + from);
+      NativeMemory.copy(Cell.keyAt(cell), Cell.keyAt(to), keyLength);
+      NativeMemory.copy(value, Cell.valueAt(to), from);
     }
-    long behind = Cell.valueAt(cell) + from + removed;
+    long behind = value + from + removed;
     NativeMemory.copy(behind, Cell.valueAt(to) + from + count, rest);
     NativeMemory.copyIn(bytes, offset, Cell.valueAt(to) + from, count);
     if (spliced == entry) {
@@ -392,13 +461,15 @@ public final class EntryWriter {
       return entry;
     }
     int valueLength = Cell.valueLength(cell);
-    return copy(
-        entry,
-        slot,
-        hash,
-        valueLength,
-        Cell.size(Cell.keyLength(cell), valueLength, expireAt != Keyspace.NO_EXPIRY),
-        expireAt);
+    long size = Cell.size(Cell.keyLength(cell), valueLength, expireAt != Keyspace.NO_EXPIRY);
+    if (!Cell.isStub(cell)) {
+      return copy(entry, slot, hash, valueLength, size, expireAt);
+    }
+    long stub = allocate(slot, size - valueLength + Stub.BODY, 0);
+    long to = beginCopy(cell, stub, valueLength, expireAt);
+    NativeMemory.copy(Stub.body(cell), Cell.valueAt(to), Stub.BODY);
+    Cell.markStub(to);
+    return replace(entry, stub, slot, hash);
   }
 
   void remove(long entry) {
@@ -483,10 +554,11 @@ public final class EntryWriter {
     if (privateSizes != null) {
       privateSizes.changed(entry, slot, keyEntry, -1);
     }
+    countCold(entry, slot, -1);
     if (journal != null && count == ALL) {
       journal.changing(arena.address(entry), hash);
     } else if (journal != null) {
-      journal.changing(arena.address(entry), hash, from, count);
+      journal.changing(arena.address(entry), hash, from, count, this);
     }
     if (count == ALL) {
       tell(slot, entry);
@@ -511,10 +583,24 @@ public final class EntryWriter {
     if (privateSizes != null) {
       privateSizes.changed(entry, slot, keyEntry, 1);
     }
+    countCold(entry, slot, 1);
   }
 
+  /** A stub counts for its slot at the size of its value. */
+  private void countCold(long entry, int slot, int sign) {
+    long saved = cold == null ? 0 : cold.count(arena.address(entry), sign);
+    if (saved != 0) {
+      count(slot, saved);
+    }
+  }
+
+  /** Whether the entry's value must be copied before it is changed. */
   private boolean needed(long entry, int slot, long hash) {
-    return isInSnapshot(entry, slot, hash) || arena.isLent(entry);
+    return isInSnapshot(entry, slot, hash) || arena.isLent(entry) || isCold(entry);
+  }
+
+  private boolean isCold(long entry) {
+    return cold != null && Cell.isStub(arena.address(entry));
   }
 
   private boolean isInSnapshot(long entry, int slot, long hash) {
@@ -529,8 +615,9 @@ public final class EntryWriter {
     slotBytes.add(slot % Slots.COUNT, bytes);
   }
 
-  private long allocate(int slot, long size) {
-    long entry = arena.allocate(size);
+  /** {@code valueLength} is 0 for a stub. */
+  private long allocate(int slot, long size, int valueLength) {
+    long entry = arena.allocate(size, valueLength);
     count(slot, arena.capacity(entry));
     return entry;
   }
@@ -558,7 +645,8 @@ public final class EntryWriter {
         && runningDigest == null
         && listener == null
         && journal == null
-        && !arena.isLent(entry)) {
+        && !arena.isLent(entry)
+        && !isCold(entry)) {
       return entry;
     }
     locate(entry);
@@ -582,13 +670,24 @@ public final class EntryWriter {
    * left undefined.
    */
   private long copy(long entry, int slot, long hash, int valueLength, long size, long expireAt) {
-    long made = allocate(slot, size);
     long from = arena.address(entry);
-    long to = arena.address(made);
+    long value = valueAt(from);
+    long made = allocate(slot, size, valueLength);
+    long to = beginCopy(from, made, valueLength, expireAt);
+    NativeMemory.copy(value, Cell.valueAt(to), Math.min(valueLength, Cell.valueLength(from)));
+    return replace(entry, made, slot, hash);
+  }
+
+  /** Writes the header and key of a cell's copy, and returns the copy's address. */
+  private long beginCopy(long from, long copy, int valueLength, long expireAt) {
+    long to = arena.address(copy);
     Cell.begin(
         to, Cell.type(from), Cell.keyLength(from), valueLength, expireAt, Cell.access(from), epoch);
-    long content = (long) Cell.keyLength(from) + Math.min(valueLength, Cell.valueLength(from));
-    NativeMemory.copy(Cell.keyAt(from), Cell.keyAt(to), content);
+    NativeMemory.copy(Cell.keyAt(from), Cell.keyAt(to), Cell.keyLength(from));
+    return to;
+  }
+
+  private long replace(long entry, long made, int slot, long hash) {
     index.replace(slot, hash, entry, made);
     dispose(entry, slot, hash);
     made(made, slot, hash);

@@ -65,7 +65,7 @@ public final class FieldExpiry {
 
   /** Whether a hash has the longer head. Only then there are fields that expire. */
   boolean isKept(long hash) {
-    int first = NativeMemory.getByte(keyspace.valueAddress(hash));
+    int first = keyspace.firstByte(hash);
     return first == Pages.PAGED
         ? keyspace.valueLength(hash) > Hashes.PAGED_HEAD
         : (first & FIELDS_EXPIRE) != 0;

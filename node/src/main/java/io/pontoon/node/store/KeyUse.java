@@ -19,6 +19,7 @@ public final class KeyUse {
   private static final int COUNT_FIRST = 5;
 
   private static final int MINUTES = 0xffff;
+  private static final int CLOCK_LEAD_SECONDS = 3600;
 
   /** Is told of the keys whose use a command has changed. */
   public interface Listener {
@@ -182,6 +183,20 @@ public final class KeyUse {
   private int count(int bits, long minutesMax) {
     int idle = (int) Math.min(minutesMax, seconds / 60 - (bits >>> 8) & MINUTES);
     return Math.max(0, (bits & COUNT_MAX) - (decayMinutes == 0 ? 0 : idle / decayMinutes));
+  }
+
+  /**
+   * How idle an entry with these bits is, from 0 to {@code levels - 1}. Each doubling of the idle
+   * time adds two levels; or, where uses are counted, each use less than {@code levels} adds one.
+   */
+  int idlenessLevel(int bits, int levels) {
+    if (counts) {
+      return Math.max(0, levels - 1 - count(bits));
+    }
+    long idle = idle(bits);
+    // A read may have used a clock that is ahead of the log's.
+    long squared = idle > Cell.ACCESS_MASK - CLOCK_LEAD_SECONDS ? 0 : idle * idle;
+    return Long.SIZE - Long.numberOfLeadingZeros(squared);
   }
 
   /** Seconds since it was used; the clock behind it comes round every 194 days. */

@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.Stub;
+import io.pontoon.node.store.cold.ColdTier;
 import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.command.option.ClusterSettings;
@@ -70,6 +72,12 @@ public final class Keyspace implements AutoCloseable {
   private KeyObserver observer;
   private KeyGuard guard;
 
+  /** Null unless idle values may move to files. */
+  private Tiering tiering;
+
+  /** Set once, before any other thread can call {@link #fresh}. */
+  private ColdTier tier;
+
   /** Null until it is used, so that idle groups stay small. */
   private OrderedRecords records;
 
@@ -122,7 +130,37 @@ public final class Keyspace implements AutoCloseable {
   public Keyspace fresh() {
     Keyspace fresh = new Keyspace(seed, use.counts());
     fresh.sharedSeed = sharedSeed;
+    fresh.useTier(tier);
     return fresh;
+  }
+
+  /** Lets idle values move to the tier's files. The keyspace must be empty; null changes nothing. */
+  public void useTier(ColdTier shared) {
+    if (shared != null) {
+      assert index.size() == 0 && tier == null;
+      tier = shared;
+      beginTiering();
+    }
+  }
+
+  private void beginTiering() {
+    tiering = new Tiering(this, tier);
+    writer.tieredBy(tiering.values());
+  }
+
+  /** Null without tiering. {@link #clear} replaces it. */
+  public Tiering tiering() {
+    return tiering;
+  }
+
+  /**
+   * Declares a safe point: nobody holds a handle or an address. If memory is short, the keyspace
+   * now moves values to files, for what it has grown by since the last one.
+   */
+  public void relieve() {
+    if (tiering != null) {
+      tiering.relieve();
+    }
   }
 
   /** Whether the keys of a slot are in their final order, which all replicas share. */
@@ -172,6 +210,7 @@ public final class Keyspace implements AutoCloseable {
   /** An empty one that encodes values alike, for values from several groups. */
   public Keyspace scratch() {
     Keyspace scratch = new Keyspace();
+    scratch.useTier(tier);
     scratch.encodings = encodings;
     scratch.rules = rules;
     scratch.uniquePageIds(uniquePageIds);
@@ -191,6 +230,9 @@ public final class Keyspace implements AutoCloseable {
     writer.observedBy(observer);
     writer.pages().uniqueIds(uniquePageIds);
     views.begin(arena, index, writer);
+    if (tier != null) {
+      beginTiering();
+    }
   }
 
   /** The entry of a key alive at {@code now} (ms since 1970), or {@link #ABSENT}. */
@@ -348,7 +390,7 @@ public final class Keyspace implements AutoCloseable {
     long cell = cell(entry);
     checkWithin(cell, from, count);
     writer.traffic().touch(count);
-    NativeMemory.copyOut(Cell.valueAt(cell) + from, to, at, count);
+    NativeMemory.copyOut(writer.valueAt(cell) + from, to, at, count);
   }
 
   /**
@@ -359,8 +401,9 @@ public final class Keyspace implements AutoCloseable {
     long cell = cell(entry);
     checkWithin(cell, from, count);
     if (count <= SizeClasses.MAX || !arena.isBlock(entry)) {
+      long value = writer.valueAt(cell);
       NativeBytes copy = new NativeBytes(count);
-      NativeMemory.copy(Cell.valueAt(cell) + from, copy.address(0, count), count);
+      NativeMemory.copy(value + from, copy.address(0, count), count);
       return copy;
     }
     return new NativeBytes(arena.lend(entry), Cell.valueAt(cell) + from, count);
@@ -546,9 +589,10 @@ public final class Keyspace implements AutoCloseable {
   }
 
   /** As {@link #putEntry}, with the name as it is stored at the start of {@code bytes}. */
-  void putStored(ValueType type, byte[] bytes, int keyLength, int valueLength, long dueAt) {
+  void putStored(
+      ValueType type, byte[] bytes, int keyLength, int valueLength, long dueAt, boolean isStub) {
     int part = part(type, bytes, 0, keyLength);
-    writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt);
+    writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt, isStub);
   }
 
   /** A number for a string. It may differ between replicas, see the constructor. */
@@ -653,7 +697,11 @@ public final class Keyspace implements AutoCloseable {
    * KeyspaceMemory#tidy}.
    */
   public void clear() {
-    if (views.clear()) {
+    boolean isTakenOver = views.clear();
+    if (tiering != null) {
+      tiering.close(!isTakenOver);
+    }
+    if (isTakenOver) {
       arena = new CellArena();
       compactor = new Compactor(arena, new CellRelocation(this));
     } else {
@@ -719,12 +767,26 @@ public final class Keyspace implements AutoCloseable {
     journals.close();
     writer.close();
     views.close();
+    if (tiering != null) {
+      tiering.close(true);
+    }
     arena.close();
   }
 
-  /** For the values of collections, in this package: where a value lies until the next change. */
+  /**
+   * Where a value lies until the next change. A cold value is loaded for that, and is read-only:
+   * only {@link EntryWriter#writable} gives an entry that may be changed through its address.
+   */
   public long valueAddress(long entry) {
-    return Cell.valueAt(cell(entry));
+    return writer.valueAt(cell(entry));
+  }
+
+  /** The first byte of a value that is not empty. It needs no disk. */
+  int firstByte(long entry) {
+    long cell = cell(entry);
+    return Cell.isStub(cell)
+        ? Stub.firstByte(Stub.body(cell))
+        : NativeMemory.getByte(Cell.valueAt(cell));
   }
 
   public EntryWriter writer() {

@@ -25,10 +25,11 @@ public final class KeyspaceMemory {
 
   /**
    * The bytes of keys, values, tables and data retained for snapshots, including allocation
-   * rounding and the index's heap arrays. Takes constant time.
+   * rounding and the index's heap arrays. Cold values count as if they were in memory. Takes
+   * constant time.
    */
   public long usedBytes() {
-    return keyspace.arena().usedBytes()
+    return cellBytes()
         + keyspace.index().heapBytes()
         + keyspace.writer().pages().ids().bytes()
         + keyspace.writer().indexes().bytes();
@@ -75,7 +76,7 @@ public final class KeyspaceMemory {
    * upper bound on the resident memory.
    */
   public long residentBytes() {
-    return usedBytes() + slackBytes();
+    return usedBytes() - savedBytes() + slackBytes();
   }
 
   /** The resident bytes in addition to {@link #usedBytes}. Cheap. */
@@ -103,7 +104,13 @@ public final class KeyspaceMemory {
 
   /** The bytes of the cells alone; 0 for an empty keyspace. */
   public long cellBytes() {
-    return keyspace.arena().usedBytes();
+    return keyspace.arena().usedBytes() + savedBytes();
+  }
+
+  /** The part of {@link #usedBytes} that is not in memory, because values are cold. */
+  public long savedBytes() {
+    Tiering tiering = keyspace.tiering();
+    return tiering == null ? 0 : tiering.values().savedBytes();
   }
 
   /** By how many bytes the heap buffers that commands reuse have grown. */

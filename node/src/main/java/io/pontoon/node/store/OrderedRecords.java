@@ -68,7 +68,7 @@ public final class OrderedRecords {
    * The value's tag, a number that each type may use for its own purpose. It is 0 in a new value.
    */
   public long tag(long value) {
-    return tagOfCell(keyspace.cell(value));
+    return NativeMemory.getLong(keyspace.valueAddress(value) + TAG);
   }
 
   static long tagOfCell(long cell) {

@@ -126,7 +126,9 @@ public final class Pages {
     long entry = index.find(part(slot), hash, name, 0, NAME);
     if (entry != Keyspace.ABSENT) {
       writer.place(entry, part(slot), hash);
-      writer.traffic().touch(Cell.valueLength(arena.address(entry)));
+      long cell = arena.address(entry);
+      writer.traffic().touch(Cell.valueLength(cell));
+      writer.usedPage(cell);
     }
     return entry;
   }
@@ -212,7 +214,7 @@ public final class Pages {
         long cell = arena.address(entry);
         int length = Cell.valueLength(cell);
         bytes = length > bytes.length ? new byte[2 * length] : bytes;
-        NativeMemory.copyOut(Cell.valueAt(cell), bytes, 0, length);
+        NativeMemory.copyOut(writer.valueAt(cell), bytes, 0, length);
         put(toSlot, toId, page, bytes, length);
       }
     }
@@ -235,7 +237,7 @@ public final class Pages {
         to.putVarint(page);
         to.putVarint(length);
         int at = to.extend(length);
-        NativeMemory.copyOut(Cell.valueAt(cell), to.array(), at, length);
+        NativeMemory.copyOut(writer.valueAt(cell), to.array(), at, length);
       }
     }
     return to.length() - begin <= most;
@@ -307,8 +309,7 @@ public final class Pages {
   }
 
   public static boolean isPaged(Keyspace keyspace, long entry) {
-    return keyspace.type(entry) != ValueType.STRING
-        && NativeMemory.getByte(keyspace.valueAddress(entry)) == PAGED;
+    return keyspace.type(entry) != ValueType.STRING && keyspace.firstByte(entry) == PAGED;
   }
 
   /** All pages of this value have numbers below this. */

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
@@ -25,6 +26,10 @@ public final class SnapshotCursor implements AutoCloseable {
   private final CellArena arena;
   private final KeyIndex index;
   private final int epoch;
+
+  /** Null without tiering. */
+  private final ColdValues cold;
+
   private final long size;
 
   private long position;
@@ -51,7 +56,8 @@ public final class SnapshotCursor implements AutoCloseable {
   /** Bytes written of the value at the head of the queue; -1: nothing of that entry yet. */
   private int written = -1;
 
-  SnapshotCursor(Views views, CellArena arena, KeyIndex index, int epoch) {
+  SnapshotCursor(Views views, CellArena arena, KeyIndex index, ColdValues cold, int epoch) {
+    this.cold = cold;
     this.views = views;
     this.arena = arena;
     this.index = index;
@@ -84,6 +90,9 @@ public final class SnapshotCursor implements AutoCloseable {
     to.clear();
     if (queued == 0 && position >= KeyIndex.END) {
       return false;
+    }
+    if (cold != null) {
+      cold.nextCycle();
     }
     to.putByte(SnapshotFormat.VERSION);
     block = to;
@@ -126,12 +135,15 @@ public final class SnapshotCursor implements AutoCloseable {
     closed = true;
     views.ended(this, position >= KeyIndex.END);
     if (ownsContent) {
+      if (cold != null) {
+        cold.close();
+      }
       arena.close();
       return;
     }
     for (; queued > 0; dequeue()) {
       if (queue[head] < 0) {
-        arena.free(queue[head] & ~OWNED);
+        free(queue[head] & ~OWNED);
       }
     }
   }
@@ -150,6 +162,7 @@ public final class SnapshotCursor implements AutoCloseable {
   /** Takes over the cell of an entry that {@link #needs} named, which has left the index. */
   void keep(long entry) {
     heldBytes += arena.capacity(entry);
+    holdFile(entry, 1);
     int at = borrowed > 0 ? borrowedAt(entry) : -1;
     if (at >= 0) {
       queue[at] |= OWNED;
@@ -199,7 +212,7 @@ public final class SnapshotCursor implements AutoCloseable {
   private void writeWhole(long cell) {
     digest = digest.plus(cell);
     SnapshotFormat.writeHead(block, SnapshotFormat.ENTRY, cell);
-    SnapshotFormat.writeNative(block, Cell.valueAt(cell), Cell.valueLength(cell));
+    SnapshotFormat.writeNative(block, valueAt(cell), Cell.valueLength(cell));
   }
 
   private void writeQueued() {
@@ -220,7 +233,7 @@ public final class SnapshotCursor implements AutoCloseable {
     int count = Math.min(length - written, Math.max(target - block.length(), 1));
     block.putByte(SnapshotFormat.PART);
     block.putVarint(count);
-    SnapshotFormat.writeNative(block, Cell.valueAt(cell) + written, count);
+    SnapshotFormat.writeNative(block, valueAt(cell) + written, count);
     written += count;
     if (written == length) {
       written = -1;
@@ -231,11 +244,26 @@ public final class SnapshotCursor implements AutoCloseable {
   private void dropHead(long entry) {
     if (queue[head] < 0) {
       heldBytes -= arena.capacity(entry);
-      arena.free(entry);
+      free(entry);
     } else {
       borrowed--;
     }
     dequeue();
+  }
+
+  private void free(long entry) {
+    holdFile(entry, -1);
+    arena.free(entry);
+  }
+
+  private void holdFile(long entry, int sign) {
+    if (Cell.isStub(arena.address(entry))) {
+      cold.hold(arena.address(entry), sign);
+    }
+  }
+
+  private long valueAt(long cell) {
+    return Cell.isStub(cell) ? cold.load(cell) : Cell.valueAt(cell);
   }
 
   private void enqueue(long item) {

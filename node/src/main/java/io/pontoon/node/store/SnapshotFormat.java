@@ -1,5 +1,9 @@
 package io.pontoon.node.store;
 
+import java.util.Set;
+import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
@@ -68,6 +72,12 @@ final class SnapshotFormat {
     private int longLength;
     private int longFilled;
 
+    /** The entries of this block that should go cold, by name: a later record may replace one. */
+    private final List<Name> toCold = new ArrayList<>(0);
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Name(ValueType type, byte[] bytes, int offset, int length) {}
+
     Loader(Keyspace into, SnapshotLoader.Selection selection) {
       this.into = into;
       this.selection = selection;
@@ -94,6 +104,25 @@ final class SnapshotFormat {
       } catch (IllegalArgumentException damaged) {
         throw new IllegalArgumentException("damaged snapshot: " + damaged.getMessage(), damaged);
       }
+      relieve();
+    }
+
+    private void loaded(ValueType type, byte[] key, int offset, int length, int valueLength) {
+      selection.loaded(type, key, offset, length);
+      if (into.tiering() != null && into.tiering().wantsLoaded(valueLength)) {
+        toCold.add(new Name(type, key, offset, length));
+      }
+    }
+
+    private void relieve() {
+      if (!toCold.isEmpty()) {
+        Set<Long> entries = new LinkedHashSet<>();
+        toCold.forEach(of -> entries.add(into.findEntry(of.type, of.bytes, of.offset, of.length)));
+        toCold.clear();
+        entries.remove(Keyspace.ABSENT);
+        into.tiering().loaded(entries);
+      }
+      into.relieve();
     }
 
     private void entry(int kind, byte[] block, ByteReader in) {
@@ -119,7 +148,7 @@ final class SnapshotFormat {
         int slot = Keyspace.slotOf(into.rules(), type, key, keyAt, keyLength);
         if (selection.takes(type, slot, paged, valueLength)) {
           into.putEntry(type, key, keyAt, keyLength, block, valueAt, valueLength, expireAt);
-          selection.loaded(type, key, keyAt, keyLength);
+          loaded(type, key, keyAt, keyLength, valueLength);
         }
         return;
       }
@@ -150,7 +179,7 @@ final class SnapshotFormat {
       if (longFilled == longLength) {
         byte[] key = longKey;
         longKey = null;
-        selection.loaded(longType, key, 0, key.length);
+        loaded(longType, key, 0, key.length, longLength);
       }
     }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.ValueType;
@@ -37,6 +38,9 @@ final class UndoJournal {
   /** Bytes of a string follow its key. */
   private static final int PATCH = 3;
 
+  /** The body of a stub follows its key. No file is deleted while a journal has records. */
+  private static final int STUB = 4;
+
   // Fields of a record. Records begin at multiples of eight, and never at 0.
   private static final int PREVIOUS = 0;
   private static final int EXPIRE_AT = 8;
@@ -66,6 +70,9 @@ final class UndoJournal {
 
   private int entries;
 
+  /** How much longer the log would be if no value had been cold. */
+  private long omittedBytes;
+
   /** The databases before the first swap; null without one. */
   private @Nullable DatabaseMap databases;
 
@@ -88,16 +95,25 @@ final class UndoJournal {
   /** An entry is about to be changed or removed. */
   void changing(long cell, long hash) {
     int place = find(cell, hash);
-    if (known[place] == 0 || kind(known[place]) == SHAPE) {
-      remember(place, append(WHOLE, cell, hash, 0, Cell.valueLength(cell)));
+    if (known[place] != 0 && kind(known[place]) != SHAPE) {
+      return;
     }
+    int length = Cell.valueLength(cell);
+    if (!Cell.isStub(cell)) {
+      remember(place, append(WHOLE, cell, hash, Cell.valueAt(cell), length));
+      return;
+    }
+    long record = append(STUB, cell, hash, Stub.body(cell), Stub.BODY);
+    NativeMemory.putInt(log + record + LENGTH, length);
+    omittedBytes += size(Cell.keyLength(cell), length) - size(Cell.keyLength(cell), Stub.BODY);
+    remember(place, record);
   }
 
   /**
    * An entry is about to get {@code count} other bytes at {@code from}, another expiry, or more
    * bytes at its end.
    */
-  void changing(long cell, long hash, int from, int count) {
+  void changing(long cell, long hash, int from, int count, EntryWriter writer) {
     if (Cell.valueLength(cell) <= COPIED_BYTES_MAX || Cell.type(cell) != ValueType.STRING.code) {
       changing(cell, hash);
       return;
@@ -118,7 +134,9 @@ final class UndoJournal {
       changing(cell, hash);
     } else {
       NativeMemory.putInt(log + shape + POSITION, (int) patched);
-      append(PATCH, cell, hash, from, Math.min(count, length - from));
+      long bytes = writer.valueAt(cell) + from;
+      long patch = append(PATCH, cell, hash, bytes, Math.min(count, length - from));
+      NativeMemory.putInt(log + patch + POSITION, from);
     }
   }
 
@@ -130,9 +148,9 @@ final class UndoJournal {
     }
   }
 
-  /** The length of the log. */
+  /** The length of the log, with cold values at their full size: a script's limit depends on it. */
   long bytes() {
-    return end - FIRST;
+    return end - FIRST + omittedBytes;
   }
 
   private int kind(long record) {
@@ -143,8 +161,8 @@ final class UndoJournal {
     return ((long) KEY + keyLength + count + Long.BYTES - 1) & -Long.BYTES;
   }
 
-  /** Appends a record with {@code count} bytes of the cell's value; returns its offset. */
-  private long append(int kind, long cell, long hash, int from, int count) {
+  /** Appends a record with {@code count} bytes from the given address; returns its offset. */
+  private long append(int kind, long cell, long hash, long bytes, int count) {
     int keyLength = Cell.keyLength(cell);
     long record = end;
     end += size(keyLength, count);
@@ -158,14 +176,12 @@ final class UndoJournal {
     NativeMemory.putInt(at + HASH, (int) hash);
     NativeMemory.putInt(at + KEY_LENGTH, keyLength);
     NativeMemory.putInt(at + LENGTH, count);
-    NativeMemory.putInt(at + POSITION, from);
+    NativeMemory.putInt(at + POSITION, 0);
     NativeMemory.putByte(at + KIND, kind);
     NativeMemory.putByte(at + TYPE, Cell.type(cell));
-    if (from == 0) {
-      NativeMemory.copy(Cell.keyAt(cell), at + KEY, (long) keyLength + count);
-    } else {
-      NativeMemory.copy(Cell.keyAt(cell), at + KEY, keyLength);
-      NativeMemory.copy(Cell.valueAt(cell) + from, at + KEY + keyLength, count);
+    NativeMemory.copy(Cell.keyAt(cell), at + KEY, keyLength);
+    if (count > 0) {
+      NativeMemory.copy(bytes, at + KEY + keyLength, count);
     }
     last = record;
     return record;
@@ -224,13 +240,13 @@ final class UndoJournal {
       int kind = kind(record);
       int keyLength = NativeMemory.getInt(at + KEY_LENGTH);
       int length = NativeMemory.getInt(at + LENGTH);
-      int stored = keyLength + (kind == SHAPE ? 0 : length);
+      int stored = keyLength + (kind == SHAPE ? 0 : kind == STUB ? Stub.BODY : length);
       bytes = stored > bytes.length ? new byte[stored] : bytes;
       NativeMemory.copyOut(at + KEY, bytes, 0, stored);
       ValueType type = ValueType.of(NativeMemory.getByte(at + TYPE));
       long expireAt = NativeMemory.getLong(at + EXPIRE_AT);
-      if (kind == WHOLE) {
-        keyspace.putStored(type, bytes, keyLength, length, expireAt);
+      if (kind == WHOLE || kind == STUB) {
+        keyspace.putStored(type, bytes, keyLength, length, expireAt, kind == STUB);
         continue;
       }
       long entry = keyspace.findStored(type, bytes, 0, keyLength);
@@ -254,6 +270,7 @@ final class UndoJournal {
       close();
     }
     end = FIRST;
+    omittedBytes = 0;
     last = 0;
     entries = 0;
     if (known.length == TABLE_LENGTH) {

@@ -88,7 +88,7 @@ public final class Views {
       unfinished = 0;
     }
     epoch = epoch % EPOCHS + 1;
-    snapshot = new SnapshotCursor(this, arena, index, epoch);
+    snapshot = new SnapshotCursor(this, arena, index, writer.cold(), epoch);
     writer.during(snapshot, epoch);
     return snapshot;
   }

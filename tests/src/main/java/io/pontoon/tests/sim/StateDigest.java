@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.index.Cell;
@@ -12,12 +13,6 @@ import org.jspecify.annotations.NullMarked;
 /** A replica's whole state in a few numbers, which are equal for equal states. */
 @NullMarked
 record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest bookkeeping) {
-  /**
-   * The length from which values are hashed by the processor's CRC instruction, which is then
-   * faster than the store's hash.
-   */
-  private static final int LONG_VALUE_BYTES = 512;
-
   /**
    * The digest of a replica. Hashes only the keys that have changed since the last call for this
    * replica.
@@ -46,7 +41,8 @@ record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest book
   @SuppressWarnings("restricted") // The value is in the store's native memory.
   static long hash(long cell) {
     int length = Cell.valueLength(cell);
-    if (length < LONG_VALUE_BYTES) {
+    // A stub has only the store's hash.
+    if (length <= ColdTier.VALUE_BYTES_MAX) {
       return Digest.hash(cell);
     }
     CRC32C checksum = new CRC32C();

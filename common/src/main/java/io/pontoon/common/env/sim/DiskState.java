@@ -16,6 +16,7 @@ final class DiskState {
   boolean lies;
   boolean failSyncs;
   boolean failWrites;
+  boolean failReads;
   long opsUntilPowerCut = Long.MAX_VALUE;
   boolean dark;
   DiskWatcher watcher = DiskWatcher.NOBODY;

@@ -1,5 +1,6 @@
 package io.pontoon.common.env.sim;
 
+import io.pontoon.common.env.FileMapping;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
 import io.pontoon.common.env.Randomness;
@@ -115,6 +116,11 @@ public final class SimDisk implements Disk {
     world.opsUntilPowerCut = operations;
   }
 
+  /** From now on every load of a mapped file fails. */
+  public void failReads() {
+    world.failReads = true;
+  }
+
   public void watch(DiskWatcher watcher) {
     world.watcher = watcher;
   }
@@ -147,6 +153,7 @@ public final class SimDisk implements Disk {
     world.opsUntilFailure = Long.MAX_VALUE;
     world.failSyncs = false;
     world.failWrites = false;
+    world.failReads = false;
     world.capacity = Long.MAX_VALUE;
   }
 
@@ -378,6 +385,14 @@ public final class SimDisk implements Disk {
         write(ByteBuffer.allocate((int) size - file.size), file.size);
         sync();
       }
+    }
+
+    @Override
+    public FileMapping map(long size, boolean isWritable) throws IOException {
+      checkAlive();
+      file.mapping = new SimMapping(world, path, size);
+      file.mapping.written(0, file.bytes, 0, file.size);
+      return file.mapping;
     }
 
     @Override

@@ -17,6 +17,9 @@ final class SimFile {
   byte[] bytes = new byte[0];
   int size;
 
+  /** Null unless the file is mapped. */
+  SimMapping mapping;
+
   /** Null while the durable bytes are the first of {@link #bytes}, as when a file only grows. */
   private byte[] durable;
 
@@ -73,6 +76,9 @@ final class SimFile {
   void flip(int offset, int bit) {
     separateDurable();
     bytes[offset] ^= (byte) (1 << bit);
+    if (mapping != null) {
+      mapping.flip(offset, bit);
+    }
     if (offset < durableSize) {
       durable[offset] ^= (byte) (1 << bit);
     }
@@ -127,6 +133,9 @@ final class SimFile {
     bytes = grown(bytes, end);
     System.arraycopy(data, from, bytes, (int) position, to - from);
     size = Math.max(size, end);
+    if (mapping != null) {
+      mapping.written(position, data, from, to);
+    }
   }
 
   private static byte[] grown(byte[] array, int length) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane.capacity;
 
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.topology.ClusterMap;
@@ -33,7 +34,11 @@ public final class MemoryLimit {
   private final Terms own;
 
   private final int node;
-  private final long ownMax;
+  private final long memoryMax;
+
+  /** Null without tiering. */
+  private final NodeTier tier;
+
   private final GroupSizes sizes;
   private final SizeLimits sizeLimits;
   private final ResidentMemory resident;
@@ -47,13 +52,28 @@ public final class MemoryLimit {
 
   /** {@code max} in bytes, 0 for none; {@code samples}: see {@link Eviction}. */
   public MemoryLimit(int node, long max, EvictionPolicy policy, int samples) {
+    this(node, max, policy, samples, null);
+  }
+
+  public MemoryLimit(int node, long max, EvictionPolicy policy, int samples, NodeTier tier) {
     this.node = node;
-    this.ownMax = max;
+    this.memoryMax = max;
+    this.tier = tier;
     this.resident = new ResidentMemory(max);
     this.sizes = new GroupSizes(node);
     this.own = new Terms(0, policy, samples);
     this.terms = own;
     this.sizeLimits = SizeLimits.of(Runtime.getRuntime().maxMemory(), max);
+  }
+
+  /** Null without tiering. */
+  public NodeTier tier() {
+    return tier;
+  }
+
+  /** The node's own bound on its data: {@code memory.max}, or with tiering its capacity. */
+  public long ownMax() {
+    return tier == null ? memoryMax : tier.capacity(settledBytes());
   }
 
   /** How large commands and values may be on this node, whatever {@code CONFIG SET} says. */
@@ -125,12 +145,15 @@ public final class MemoryLimit {
   /** In bytes; 0 for none. */
   public long max() {
     long share = share();
+    long ownMax = ownMax();
     return share == 0 || ownMax > 0 && ownMax < share ? ownMax : share;
   }
 
   /** Whether {@code maxmemory} is the limit that applies, instead of {@code memory.max}. */
   public boolean isLimitedByShare() {
-    return max() != ownMax && excess(settledBytes(), ownMax) == 0;
+    long share = share();
+    long ownMax = ownMax();
+    return share > 0 && (ownMax == 0 || share < ownMax) && excess(settledBytes(), ownMax) == 0;
   }
 
   /** Whether the data exceeds a limit, and no lane can evict a key. */
@@ -159,9 +182,10 @@ public final class MemoryLimit {
   }
 
   /**
-   * Whether all data and copies, and so many more bytes, exceed a multiple of {@code memory.max}.
+   * Whether all data and copies, and so many more bytes, exceed a multiple of {@link #ownMax}.
    */
   public boolean exceeds(double multiple, long more) {
+    long ownMax = ownMax();
     return ownMax > 0 && usedBytes() + more > multiple * ownMax;
   }
 
@@ -169,7 +193,7 @@ public final class MemoryLimit {
   public double excess() {
     Terms now = terms;
     return Math.max(
-        excess(settledBytes(), ownMax),
+        excess(settledBytes(), ownMax()),
         now.whole == 0 ? 0 : sizes.excess(now.whole, now.policy.evicts()));
   }
 

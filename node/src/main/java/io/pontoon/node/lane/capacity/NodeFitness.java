@@ -23,7 +23,6 @@ public final class NodeFitness {
   private final DiskSpace disk;
   private final SyncTimes syncs;
   private final MemoryLimit memory;
-  private final long memoryMax;
   private final LongSupplier nanos;
   private final Map<Object, LaneState> lanes = new ConcurrentHashMap<>();
   private final Map<Integer, Fitness> peers = new ConcurrentHashMap<>();
@@ -33,7 +32,7 @@ public final class NodeFitness {
   private volatile boolean isCold;
 
   /**
-   * {@code memoryMax} is the node's own {@code memory.max}. Reaching the node's share of {@code
+   * The node is unfit at its own memory limit. Reaching the node's share of {@code
    * maxmemory} does not make it unfit, because {@code maxmemory} is meant to stop the writes of the
    * whole cluster.
    */
@@ -41,14 +40,12 @@ public final class NodeFitness {
       DiskSpace disk,
       SyncTimes syncs,
       MemoryLimit memory,
-      long memoryMax,
       LongSupplier nanos,
       WarmUp warmUp) {
     this.warmUp = warmUp;
     this.disk = disk;
     this.syncs = syncs;
     this.memory = memory;
-    this.memoryMax = memoryMax;
     this.nanos = nanos;
   }
 
@@ -120,6 +117,7 @@ public final class NodeFitness {
       return 0;
     }
     long used = memory.settledBytes();
+    long memoryMax = memory.ownMax();
     if (memoryMax > 0 && used > memoryMax) {
       memoryFull.set(true);
     } else if (used < RECOVERED * memoryMax) {

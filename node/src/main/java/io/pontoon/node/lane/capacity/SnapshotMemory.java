@@ -1,5 +1,7 @@
 package io.pontoon.node.lane.capacity;
 
+import org.jspecify.annotations.Nullable;
+import io.pontoon.node.lane.tier.NodeTier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -19,6 +21,7 @@ public final class SnapshotMemory {
 
   private final long limit;
   private final LongSupplier used;
+  private final @Nullable NodeTier tier;
 
   /** For each group, how much more memory its snapshot takes than the state that it replaces. */
   private final Map<Integer, Long> reserved = new HashMap<>();
@@ -28,7 +31,17 @@ public final class SnapshotMemory {
    * replicas.
    */
   public SnapshotMemory(long max, LongSupplier used) {
-    this.limit = max == 0 ? Long.MAX_VALUE : (long) (max * FILL_MAX);
+    this(max, used, null);
+  }
+
+  /**
+   * With a {@code tier}, reservations count against {@code tiering.data-max}, since only loading a
+   * snapshot shows how much of it can go cold; see {@link #exceedsMemory}.
+   */
+  public SnapshotMemory(long max, LongSupplier used, @Nullable NodeTier tier) {
+    long dataMax = tier == null ? max : tier.limits().dataMax();
+    this.limit = dataMax == 0 ? Long.MAX_VALUE : (long) (dataMax * FILL_MAX);
+    this.tier = tier;
     this.used = used;
   }
 
@@ -56,7 +69,12 @@ public final class SnapshotMemory {
 
   /** Whether the node is so full that its new replicas must not grow. */
   public boolean isExhausted() {
-    return limit != Long.MAX_VALUE && used.getAsLong() > limit;
+    return (limit != Long.MAX_VALUE && used.getAsLong() > limit) || exceedsMemory(0);
+  }
+
+  /** Whether what cannot go cold would not fit, even after so many bytes of it are replaced. */
+  public boolean exceedsMemory(long replacedBytes) {
+    return tier != null && tier.fixedBytes() - replacedBytes > FILL_MAX * tier.limits().memoryMax();
   }
 
   public synchronized void release(int group) {

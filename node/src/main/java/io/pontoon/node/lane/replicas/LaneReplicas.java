@@ -24,9 +24,11 @@ public final class LaneReplicas {
   /** The memory that each group's replica uses, as last counted. */
   private long[] used = new long[16];
 
+  private long[] saved = new long[16];
   private long[] slack = new long[16];
   private long[] reclaimable = new long[16];
   private long usedBytes;
+  private long savedBytes;
   private long slackBytes;
   private long reclaimableBytes;
   private IntPredicate elsewhere = group -> false;
@@ -38,6 +40,7 @@ public final class LaneReplicas {
       isActive = Arrays.copyOf(isActive, group * 2);
       awakeAt = Arrays.copyOf(awakeAt, group * 2);
       used = Arrays.copyOf(used, group * 2);
+      saved = Arrays.copyOf(saved, group * 2);
       slack = Arrays.copyOf(slack, group * 2);
       reclaimable = Arrays.copyOf(reclaimable, group * 2);
     }
@@ -54,7 +57,7 @@ public final class LaneReplicas {
     int group = replica.group();
     replicas.remove(replica);
     byGroup[group] = null;
-    count(group, 0, 0, 0);
+    count(group, 0, 0, 0, 0);
     if (awakeAt[group] >= 0) {
       fallAsleep(group);
     }
@@ -140,10 +143,12 @@ public final class LaneReplicas {
   /** Updates how much memory a replica uses and keeps resident. */
   public void recount(Replica replica) {
     StateMachine machine = replica.machine();
-    count(replica.group(), machine.usedBytes(), machine.slackBytes(), machine.reclaimableBytes());
+    count(replica.group(), machine.usedBytes(), machine.savedBytes(), machine.slackBytes(), machine.reclaimableBytes());
   }
 
-  private void count(int group, long itsUsed, long itsSlack, long itsReclaimable) {
+  private void count(int group, long itsUsed, long itsSaved, long itsSlack, long itsReclaimable) {
+    savedBytes += itsSaved - saved[group];
+    saved[group] = itsSaved;
     usedBytes += itsUsed - used[group];
     used[group] = itsUsed;
     slackBytes += itsSlack - slack[group];
@@ -174,6 +179,11 @@ public final class LaneReplicas {
   /** The memory that all replicas use, each as of its last work. */
   public long usedBytes() {
     return usedBytes;
+  }
+
+  /** The part of {@link #usedBytes} that is in memory. */
+  public long hotBytes() {
+    return usedBytes - savedBytes;
   }
 
   /** See {@link StateMachine#slackBytes}. */

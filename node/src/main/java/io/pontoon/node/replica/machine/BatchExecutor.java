@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.node.store.Tiering;
 import static io.pontoon.node.replica.machine.KeyspaceStateMachine.mix;
 
 import io.pontoon.common.command.CommandErrors;
@@ -81,13 +82,8 @@ final class BatchExecutor {
    */
   private static final int READ_REPLIES_SOFT_MAX = 1 << 20;
 
-  /** The fewest commands for which prefetching is worthwhile. */
-  private static final int PREFETCHED_MIN = 4;
-
   /** The number of bytes of a batch of plain reads that are hashed into its seed. */
   private static final int READ_SEED_BYTES = 64;
-
-  private static final int PREFETCHED_KEY_MAX = 128;
 
   private static final String GIVEN_UP =
       "TRYAGAIN CLIENT OUTCOME already reported this command as not executed";
@@ -121,6 +117,7 @@ final class BatchExecutor {
   private final CompoundCommand compound;
   private final LockedKeys lockedKeys;
   private final LargeCommand large;
+  private final BatchPrefetch prefetch;
   private final Replies replies = new Replies();
   private final ReplyAccounting accounting;
   private final ApplyBudget budget = new ApplyBudget();
@@ -211,6 +208,7 @@ final class BatchExecutor {
     this.transactions = state.transactions;
     this.compound = new CompoundCommand(table);
     this.lockedKeys = new LockedKeys(table);
+    this.prefetch = new BatchPrefetch(table, keyspace);
     this.large = new LargeCommand(table, state.uploads);
     this.runs = new RunState(table, transactions, blocked, keyspace);
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
@@ -304,6 +302,11 @@ final class BatchExecutor {
 
   /** Called after an entry or a batch of reads. */
   void end() {
+    Tiering tiering = keyspace.tiering();
+    if (tiering != null) {
+      keyspace.relieve();
+      tiering.values().nextCycle();
+    }
     execution.forgetArguments();
     budget.end();
   }
@@ -453,8 +456,8 @@ final class BatchExecutor {
     int at = batch.from();
     boolean stopped = true; // FOLLOWS on the first command is never satisfied
     for (int i = 0; i < batch.count() && replies.length() < maxReplyBytes; i++) {
-      if (i % KeyPrefetch.KEYS_MAX == 0 && batch.count() - i >= PREFETCHED_MIN) {
-        prefetch(batch, at);
+      if (i % KeyPrefetch.KEYS_MAX == 0) {
+        prefetch.run(batch, at, batch.count() - i, execution.args());
       }
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
       timer.beforeCommand(spec);
@@ -518,20 +521,6 @@ final class BatchExecutor {
   private long commandSeed(long batchSeed, int place) {
     long stepped = batchSeed + place * 0x9e3779b97f4a7c15L;
     return session == 0 || state.settings.followsVersion10() ? mix(stepped) : stepped;
-  }
-
-  /** Prefetches the first arguments of the next commands, which are mostly their keys. */
-  private void prefetch(EncodedCommands batch, int from) {
-    byte[] bytes = batch.bytes();
-    Args args = execution.args();
-    int at = from;
-    for (int i = 0; i < KeyPrefetch.KEYS_MAX && at < batch.to(); i++) {
-      at = CommandCodec.readArgs(bytes, at, batch.to(), args);
-      if (args.count() > 0 && args.length(0) <= PREFETCHED_KEY_MAX) {
-        keyspace.prefetch().add(bytes, args.offset(0), args.length(0));
-      }
-    }
-    keyspace.prefetch().load();
   }
 
   private void wakeBlocked() {

@@ -159,6 +159,9 @@ public final class Commands implements CommandRunner {
       x.timer().beforeCall();
       runCounted(x, spec, function);
       x.timer().afterCall(spec, x.args, x.hasErrorAt(replyAt));
+      if (spec.isWrite()) {
+        x.keyspace.relieve();
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.node.store.Tiering;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
@@ -215,6 +216,7 @@ public final class KeyspaceStateMachine implements StateMachine {
                 "section of kind " + reader.kind() + " in a data group's log");
       }
       executor.events.post(state.stamp);
+      keyspace.relieve();
     }
     executor.execution().unixAhead(reader.unixAhead());
     state.sessions.expire(state.stamp);
@@ -386,6 +388,16 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public long savedBytes() {
+    return keyspace.memory().savedBytes();
+  }
+
+  @Override
+  public Tiering tiering() {
+    return keyspace.tiering();
+  }
+
+  @Override
   public long slackBytes() {
     return keyspace.memory().slackBytes();
   }
@@ -517,6 +529,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void tidy() {
     keyspace.memory().tidy();
+    if (keyspace.tiering() != null) {
+      keyspace.tiering().tick(usedBytes() - keyspace.memory().usedBytes());
+    }
     executor.longReplies.expire();
   }
 

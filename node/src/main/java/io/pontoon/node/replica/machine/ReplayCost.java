@@ -52,6 +52,7 @@ public final class ReplayCost {
   private static final long SNAPSHOT_FACTOR = 8;
 
   private static final long SNAPSHOT_NANOS_PER_KEY = 300;
+  private static final long SNAPSHOT_NANOS_PER_COLD_BYTE = 4;
 
   /**
    * A log that takes this long to replay counts as being as costly as a snapshot, however small the
@@ -59,11 +60,15 @@ public final class ReplayCost {
    */
   private static final long CATCH_UP_NANOS = 5_000_000_000L;
 
-  /** The size of a group's state. */
-  public record State(long bytes, long keys) {
-    /** Estimates a snapshot's duration as a nanosecond per byte, plus a cost per key. */
+  /** The size of a group's state, of which {@code coldBytes} must be read from the disk. */
+  public record State(long bytes, long keys, long coldBytes) {
+    public State(long bytes, long keys) {
+      this(bytes, keys, 0);
+    }
+
+    /** Estimates a snapshot's duration as a nanosecond per byte, plus costs for keys and reads. */
     long snapshotNanos() {
-      return bytes + keys * SNAPSHOT_NANOS_PER_KEY;
+      return bytes + coldBytes * SNAPSHOT_NANOS_PER_COLD_BYTE + keys * SNAPSHOT_NANOS_PER_KEY;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.node.store.Tiering;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.node.command.KeyCounts;
@@ -73,6 +74,16 @@ public interface StateMachine {
 
   /** Memory that the state uses, as accounted. */
   long usedBytes();
+
+  /** The part of {@link #usedBytes} that is not in memory, because values are cold. Cheap. */
+  default long savedBytes() {
+    return 0;
+  }
+
+  /** Null if no value can go cold. */
+  default Tiering tiering() {
+    return null;
+  }
 
   /** The resident memory beside {@link #usedBytes}, without that of search indexes. Cheap. */
   default long slackBytes() {

@@ -34,6 +34,7 @@ public final class Cell {
   private static final int EXPIRING = 0x10;
   private static final int WIDE = 0x20;
   private static final int WALKED = 0x40;
+  private static final int STUB = 0x80;
 
   private Cell() {}
 
@@ -49,8 +50,18 @@ public final class Cell {
     return (long) header + keyLength + valueLength;
   }
 
+  /** With the whole value, also for a {@link Stub}. */
   public static long size(long cell) {
-    return valueAt(cell) - cell + valueLength(cell);
+    return keyAt(cell) - cell + keyLength(cell) + valueLength(cell);
+  }
+
+  /** Whether the value is in a file; see {@link Stub}. */
+  public static boolean isStub(long cell) {
+    return (NativeMemory.getByte(cell + FLAGS) & STUB) != 0;
+  }
+
+  public static void markStub(long cell) {
+    NativeMemory.putByte(cell + FLAGS, NativeMemory.getByte(cell + FLAGS) | STUB);
   }
 
   /** The capacity of a new cell with this content. The cell's own depends on its history. */
@@ -145,6 +156,7 @@ public final class Cell {
   }
 
   public static long valueAt(long cell) {
+    assert !isStub(cell) : "a cold value must be loaded";
     return keyAt(cell) + keyLength(cell);
   }
 

@@ -35,10 +35,15 @@ public record Digest(long high, long low) {
 
   /** What one entry adds to the upper half. */
   public static long hash(long cell) {
-    int keyLength = Cell.keyLength(cell);
-    long hash = KeyHash.of(Cell.keyAt(cell), keyLength, KEY_SEED);
-    hash = KeyHash.of(Cell.valueAt(cell), Cell.valueLength(cell), hash ^ VALUE_SEED);
+    long hash =
+        Cell.isStub(cell) ? Stub.hash(Stub.body(cell)) : contentHash(cell, Cell.valueAt(cell));
     return KeyHash.mix(hash ^ KeyHash.mix(Cell.expireAt(cell) + APART) + Cell.type(cell));
+  }
+
+  /** The hash of an entry's key and of its value, which is at the given address. */
+  public static long contentHash(long cell, long value) {
+    long hash = KeyHash.of(Cell.keyAt(cell), Cell.keyLength(cell), KEY_SEED);
+    return KeyHash.of(value, Cell.valueLength(cell), hash ^ VALUE_SEED);
   }
 
   /** What it adds to the lower half. */

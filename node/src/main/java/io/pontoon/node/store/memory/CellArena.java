@@ -15,7 +15,7 @@ import java.util.Map;
 public final class CellArena {
   public static final int REF_BITS = 44;
 
-  private static final long LARGE = 1L << REF_BITS - 1;
+  static final long LARGE = 1L << REF_BITS - 1;
 
   /**
    * Idle slabs kept resident, so that a keyspace that breathes does not fault its pages in again
@@ -51,6 +51,13 @@ public final class CellArena {
   private long largeHeld;
   private long movedCells;
 
+  /** Null without tiering. It takes cells for values with lengths in the range that follows. */
+  private OverflowCells overflow;
+
+  private int overflowingMin;
+  private int overflowingMax;
+  private long overflowAbove = Long.MAX_VALUE;
+
   /** A cell of at least {@code bytes}; {@link #capacity} tells how many it has. */
   public long allocate(long bytes) {
     return bytes <= SizeClasses.MAX
@@ -58,25 +65,61 @@ public final class CellArena {
         : allocateLarge(bytes);
   }
 
+  /** As {@link #allocate}, for an entry with a value of this length. The cell may overflow. */
+  public long allocate(long bytes, int valueLength) {
+    if (usedBytes() > overflowAbove
+        && valueLength >= overflowingMin
+        && valueLength <= overflowingMax
+        && bytes <= 2L * overflowingMax) {
+      long ref = overflow.allocate(capacityFor(bytes));
+      if (ref != 0) {
+        return ref;
+      }
+    }
+    return allocate(bytes);
+  }
+
+  public void overflowInto(OverflowCells cells, int valueLengthMin, int valueLengthMax) {
+    overflow = cells;
+    overflowingMin = valueLengthMin;
+    overflowingMax = valueLengthMax;
+  }
+
+  /** Sets the {@link #usedBytes} above which cells overflow. Those are not counted as used. */
+  public void overflowAbove(long bytes) {
+    overflowAbove = bytes;
+  }
+
+  public static boolean isOverflow(long ref) {
+    return (ref & (LARGE | OverflowCells.MARK)) == (LARGE | OverflowCells.MARK);
+  }
+
+  /** Whether the cell is in the tables of large cells. */
+  private static boolean isLarge(long ref) {
+    return (ref & (LARGE | OverflowCells.MARK)) == LARGE;
+  }
+
   public void free(long ref) {
     assert holds(ref);
-    if ((ref & LARGE) != 0) {
-      freeLarge((int) ref);
-    } else {
+    if ((ref & LARGE) == 0) {
       slabs.free(ref);
+    } else if (isOverflow(ref)) {
+      overflow.free(ref);
+    } else {
+      freeLarge((int) ref);
     }
   }
 
   public long address(long ref) {
     if ((ref & LARGE) != 0) {
-      return largeAddress[(int) ref];
+      return isOverflow(ref) ? overflow.address(ref) : largeAddress[(int) ref];
     }
     return slabs.address(ref);
   }
 
   public long capacity(long ref) {
     if ((ref & LARGE) != 0) {
-      return largeBytes[(int) ref];
+      return isOverflow(ref) ? overflow.capacity(ref) : largeBytes[(int) ref];
     }
     return slabs.capacity(ref);
   }
@@ -90,7 +133,7 @@ public final class CellArena {
 
   /** Whether the cell can get so many bytes without being copied. */
   public boolean stretches(long ref, long bytes) {
-    if ((ref & LARGE) == 0) {
+    if (!isLarge(ref)) {
       return false;
     }
     long has = largeBytes[(int) ref];
@@ -109,7 +152,7 @@ public final class CellArena {
 
   /** Whether the cell is a block of its own, which can be lent. */
   public boolean isBlock(long ref) {
-    return (ref & LARGE) != 0 && largeBytes[(int) ref] > PageRuns.MAX;
+    return isLarge(ref) && largeBytes[(int) ref] > PageRuns.MAX;
   }
 
   /** Lends a block's memory, which the caller must release. See {@link #isLent}. */
@@ -120,7 +163,7 @@ public final class CellArena {
 
   /** Whether the cell's value must not change. The cell may be freed all the same. */
   public boolean isLent(long ref) {
-    NativeBytes.Block block = (ref & LARGE) == 0 || lent.isEmpty() ? null : lent.get((int) ref);
+    NativeBytes.Block block = !isLarge(ref) || lent.isEmpty() ? null : lent.get((int) ref);
     return block != null && block.isShared();
   }
 
@@ -226,6 +269,9 @@ public final class CellArena {
   /** Frees every cell. Quick: pages go back to the system by and by, through {@link #tidy}. */
   public void clear() {
     slabs.clear();
+    if (overflow != null) {
+      overflow.clear();
+    }
     for (int id = 1; id < largeCount; id++) {
       if (largeBytes[id] > PageRuns.MAX) {
         retire(id);
@@ -257,6 +303,9 @@ public final class CellArena {
    * wrong.
    */
   public boolean holds(long ref) {
+    if (isOverflow(ref)) {
+      return overflow.capacity(ref) > 0;
+    }
     if ((ref & LARGE) != 0) {
       return (int) ref > 0 && (int) ref < largeCount && largeBytes[(int) ref] > 0;
     }

@@ -145,7 +145,7 @@ public final class NativeMemory {
     copy(null, from, to, ARRAY_BASE + offset, count);
   }
 
-  static ByteBuffer view(long at, int count) {
+  public static ByteBuffer view(long at, int count) {
     return ALL.asSlice(at, count).asByteBuffer();
   }
 

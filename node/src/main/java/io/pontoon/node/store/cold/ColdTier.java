@@ -1,0 +1,49 @@
+package io.pontoon.node.store.cold;
+
+import io.pontoon.node.store.memory.ColdFiles;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The store's port to what all keyspaces of a process share: the memory budget and the scratch
+ * files. Its answers depend on local state, so they must influence nothing but the place of values.
+ */
+@NullMarked
+public interface ColdTier {
+  /** The number of idleness levels. Level 0 is for values that were just used. */
+  int LEVELS = 64;
+
+  /** The longest value that may go cold, because each read of it loads and verifies all of it. */
+  int VALUE_BYTES_MAX = 1 << 20;
+
+  ColdFiles files();
+
+  /** The shortest value that may go cold; at least 1. */
+  int valueBytesMin();
+
+  /** The size of a keyspace's first files. Later ones grow with its data. */
+  long fileBytesMin();
+
+  /** By how much a keyspace's memory may change before it calls {@link #report}. */
+  long reportedStep();
+
+  /** Replaces a keyspace's part of the sums. */
+  void report(TierUsage before, TierUsage after);
+
+  /** How many bytes a keyspace may allocate from now on before its cells overflow into files. */
+  long allowance();
+
+  /** How many bytes a keyspace must move to files at once, after it has grown by {@code added}. */
+  long owedBytes(long added);
+
+  /** Whether idle values should go cold in the background. */
+  boolean isShort();
+
+  /** Whether the values of a snapshot should go cold as they are loaded. */
+  boolean loadsCold();
+
+  /** The lowest idleness level whose values go cold. */
+  int cutoff();
+
+  /** Adds a sample, from which the cutoff is chosen: the bytes of hot values at each level. */
+  void sampled(long[] bytesByLevel);
+}

@@ -261,7 +261,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
         }
         return false;
       }
-      grow(count);
+      grow(to - address() + count - size);
       dirtied(count);
       return true;
     }

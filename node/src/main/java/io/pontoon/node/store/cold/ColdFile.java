@@ -9,7 +9,7 @@ final class ColdFile {
   final ColdFiles.File port;
   final int number;
   final long size;
-  long writtenBytes;
+  long writtenBytes = ColdFiles.MARGIN;
 
   /** The bytes of the values whose stubs are in the index. */
   long liveBytes;
@@ -30,7 +30,7 @@ final class ColdFile {
   }
 
   long garbageBytes() {
-    return writtenBytes - liveBytes;
+    return writtenBytes - ColdFiles.MARGIN - liveBytes;
   }
 
   boolean isSparse() {

@@ -150,11 +150,12 @@ public final class ColdValues {
   public long append(long from, int count) {
     awaitDisk();
     ColdFile file = open;
-    if (file == null || file.isSealed || file.writtenBytes + count > file.size) {
+    if (file == null || file.isSealed || file.writtenBytes + count + ColdFiles.MARGIN > file.size) {
       if (file != null && !file.isSealed) {
         file.seal();
       }
-      long size = Math.max(count, Math.clamp(coldBytes / 4, tier.fileBytesMin(), FILE_BYTES_MAX));
+      long usual = Math.clamp(coldBytes / 4, tier.fileBytesMin(), FILE_BYTES_MAX);
+      long size = Math.max(usual, count + 2L * ColdFiles.MARGIN);
       ColdFiles.File created = tier.files().create(size, false);
       if (created == null) {
         return 0;

@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public interface ColdFiles {
+  /**
+   * The unused bytes at both ends of a file. Code that reads whole words may read a little beyond a
+   * value, as it can in a cell.
+   */
+  int MARGIN = 64;
+
   /** One file. Positions in it are given as addresses of its mapping. */
   interface File {
     long address();

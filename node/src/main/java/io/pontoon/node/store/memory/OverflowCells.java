@@ -92,13 +92,13 @@ public final class OverflowCells {
 
   private @Nullable Segment withRoom(long bytes) {
     Segment last = segments.isEmpty() ? null : segments.getLast();
-    if (last != null && last.end + bytes <= last.bytes) {
+    if (last != null && last.end + bytes + ColdFiles.MARGIN <= last.bytes) {
       return last;
     }
     if (last != null) {
       last.file.seal();
     }
-    long size = Math.max(bytes, Math.clamp(fileBytes / 8, segmentMin, SEGMENT_MAX));
+    long size = Math.max(bytes + ColdFiles.MARGIN, Math.clamp(fileBytes / 8, segmentMin, SEGMENT_MAX));
     ColdFiles.File file = files.apply(size);
     if (file == null) {
       return null;

@@ -85,6 +85,14 @@ public interface Disk extends Closeable {
   }
 
   /**
+   * Temporary files on the file system of a directory. Each {@link #open} creates a new one that
+   * has no name there, so no other user can open it, and even a killed process leaves nothing.
+   */
+  static Disk unnamed(Path directory) {
+    return new UnnamedFiles(directory);
+  }
+
+  /**
    * There is no room for what was to be written; part of it may have been. Unlike after any other
    * failure, the same can be tried again once there is room.
    */

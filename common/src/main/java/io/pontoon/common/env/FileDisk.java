@@ -165,7 +165,7 @@ final class FileDisk implements Disk {
     return total;
   }
 
-  private record OpenFile(String name, Path path, FileChannel channel) implements DiskFile {
+  record OpenFile(String name, Path path, FileChannel channel) implements DiskFile {
     /**
      * Linux caches a file in folios as large as the writes that created them, and each later write
      * and sync visits every block of its folio.

@@ -3,6 +3,8 @@ package io.pontoon.node.legacy;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Disk;
 import io.pontoon.node.server.directory.NodeFiles;
+import io.pontoon.node.store.cold.ColdTier;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts one data directory in place. It can be interrupted at any point and run again.
@@ -43,6 +46,7 @@ public final class DataMigration {
   private final Path work;
   private final NodeConfig config;
   private final Runnable afterStep;
+  private @Nullable ColdTier tier;
 
   /** {@code config} must be the settings with which the node applied its log. */
   public DataMigration(Path directory, NodeConfig config) {
@@ -55,6 +59,12 @@ public final class DataMigration {
     this.work = directory.resolve(WORK);
     this.config = config;
     this.afterStep = afterStep;
+  }
+
+  /** Lets the verification load groups that are larger than the memory. */
+  public DataMigration withTier(ColdTier shared) {
+    tier = shared;
+    return this;
   }
 
   /** Whether a node has ever used the directory, in any format. */
@@ -94,7 +104,11 @@ public final class DataMigration {
     long keys;
     try {
       keys =
-          new DirectoryConversion(directory, disk, workDisk.directory(NEW), config, identity).run();
+          new DirectoryConversion(directory, disk, workDisk.directory(NEW), config, identity)
+              .run(tier);
+    } catch (IOError ofTier) {
+      deleteWork();
+      throw ofTier;
     } catch (IOException | RuntimeException failed) {
       deleteWork();
       String cause = failed instanceof IOException ? failed.getMessage() : failed.toString();

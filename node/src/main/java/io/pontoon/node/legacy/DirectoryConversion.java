@@ -17,6 +17,7 @@ import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.snapshot.SnapshotWriter;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.wal.ReadOnlyWal;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalBatch;
@@ -67,7 +68,7 @@ final class DirectoryConversion {
   }
 
   /** Returns the number of keys in the converted replicas. */
-  long run() throws IOException {
+  long run(@Nullable ColdTier tier) throws IOException {
     Disk oldWal = from.directory(LegacyFiles.WAL);
     if (identity.member() && oldWal.list().isEmpty()) {
       throw new IOException(oldWal.describe() + " is empty: the node has lost its log");
@@ -95,7 +96,7 @@ final class DirectoryConversion {
     }
     LegacyFiles.write(to, LegacyFiles.IDENTITY, MessageCodec.encode(identity));
     to.syncDirectory();
-    return verify();
+    return verify(tier);
   }
 
   private @Nullable GroupInfo info(int group) {
@@ -213,10 +214,10 @@ final class DirectoryConversion {
   }
 
   /** Loads each converted data group as a node would, one at a time, and counts its keys. */
-  private long verify() throws IOException {
+  private long verify(@Nullable ColdTier tier) throws IOException {
     ReadOnlyWal wal = ReadOnlyWal.open(to.directory(LegacyFiles.WAL), walConfig);
     SnapshotStore snapshots = newSnapshots();
-    KeyspaceStateMachines machines = new KeyspaceStateMachines(config);
+    KeyspaceStateMachines machines = new KeyspaceStateMachines(config).withTier(tier);
     long keys = 0;
     for (WalGroup log : wal.groups()) {
       GroupInfo info = info(log.group());

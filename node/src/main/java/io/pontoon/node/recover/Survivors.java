@@ -18,8 +18,8 @@ import java.util.List;
 
 /**
  * The data directories that are left of a cluster. Each group is read twice, for the plan and for
- * its keys, so that memory for one group is enough. No node can start on them until this is closed.
- * Owned by one thread.
+ * its keys, so that only one group is loaded at a time. No node can start on them until this is
+ * closed. Owned by one thread.
  */
 public final class Survivors implements AutoCloseable {
   private final KeyspaceStateMachines machines;
@@ -28,7 +28,11 @@ public final class Survivors implements AutoCloseable {
 
   /** {@code config}: the settings by which the nodes applied logs from before cluster version 9. */
   public Survivors(NodeConfig config) {
-    this.machines = new KeyspaceStateMachines(config);
+    this(new KeyspaceStateMachines(config));
+  }
+
+  public Survivors(KeyspaceStateMachines machines) {
+    this.machines = machines;
   }
 
   /**

@@ -57,6 +57,9 @@ public final class BackupFile {
   /** How often a backup starts, if snapshots are lost before they have been fetched. */
   private static final int STARTS_MAX = 5;
 
+  /** A backup often runs beside a node, and more memory would gain it little. */
+  private static final long MEMORY_BYTES_MAX = 256 << 20;
+
   /**
    * What was saved.
    *
@@ -85,6 +88,8 @@ public final class BackupFile {
   private volatile String progress = "asking all groups";
 
   private final RdbTarget server;
+  private Path tempDirectory;
+  private long memoryBytes = MEMORY_BYTES_MAX;
   private List<String> warnings = List.of();
 
   public BackupFile(Endpoint from, Path file) {
@@ -97,6 +102,14 @@ public final class BackupFile {
     this.file = file.toAbsolutePath();
     this.unfinished = DumpFile.unfinished(this.file);
     this.directory = this.file.resolveSibling(this.file.getFileName() + SNAPSHOT);
+    this.tempDirectory = directory;
+  }
+
+  /** Sets the memory for one slot's large values, and where the rest of them is kept. */
+  public BackupFile spillingTo(Path temporary, long bytes) {
+    tempDirectory = temporary;
+    memoryBytes = Math.min(bytes, MEMORY_BYTES_MAX);
+    return this;
   }
 
   /** After {@link #save}: which servers cannot load the file, or what was left out of it. */
@@ -233,7 +246,11 @@ public final class BackupFile {
           try (SnapshotReader snapshot = store.open(id)) {
             ofGroups = ofGroups.newer(SnapshotExport.settings(snapshot));
             snapshot.again();
-            keys += SnapshotExport.write(snapshot, part, to);
+            keys +=
+                ScratchTier.run(
+                    tempDirectory,
+                    memoryBytes,
+                    tier -> SnapshotExport.write(snapshot, part, to, tier));
           }
           store.deleteBefore(part.group(), Long.MAX_VALUE);
         }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -62,7 +63,7 @@ public final class TargetFit implements Snapshots.Keys {
     long replicas;
     try (SourceServer server = new SourceServer(target)) {
       fit = new TargetFit(target, Functions.of(server.call("FUNCTION", "LIST", "WITHCODE")));
-      maxmemory = Long.parseLong(server.info("memory").getOrDefault("maxmemory", "0"));
+      maxmemory = capacity(server);
       replicas = replicas(server);
     }
     try (InputStream bytes = Files.newInputStream(file)) {
@@ -78,10 +79,28 @@ public final class TargetFit implements Snapshots.Keys {
           String.format(
               Locale.ROOT,
               "has a maxmemory of %,d bytes, and needs more than %,d for all replicas of these"
-                  + " keys; raise maxmemory or memory.max, or add nodes",
+                  + " keys; raise maxmemory, memory.max or tiering.data-max, or add nodes",
               maxmemory,
               fit.size.bytes * replicas));
     }
+  }
+
+  /**
+   * The most data that the cluster may hold; 0 for no limit. Unless it is set, the {@code
+   * maxmemory} of tiered nodes is only an estimate from their present data.
+   */
+  private static long capacity(SourceServer server) {
+    Map<String, String> memory = server.info("memory");
+    long maxmemory = Long.parseLong(memory.getOrDefault("maxmemory", "0"));
+    long tiered = Long.parseLong(memory.getOrDefault("tiering_data_max", "0"));
+    boolean isEstimate =
+        maxmemory > 0
+            && tiered > maxmemory
+            && !server
+                .call("CONFIG", "GET", "maxmemory")
+                .lines()
+                .contains(Long.toString(maxmemory));
+    return isEstimate ? tiered : maxmemory;
   }
 
   /**

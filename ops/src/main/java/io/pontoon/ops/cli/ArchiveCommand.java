@@ -22,6 +22,7 @@ import io.pontoon.ops.archive.run.ClusterPort;
 import io.pontoon.ops.archive.run.RouterPort;
 import io.pontoon.ops.archive.run.Schedule;
 import io.pontoon.ops.backup.Scratch;
+import io.pontoon.ops.backup.ScratchTier;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
@@ -30,6 +31,7 @@ import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.Sealer;
 import io.pontoon.ops.objectstore.StoreException;
 import io.pontoon.ops.process.Components;
+import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.Shutdown;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -296,15 +298,15 @@ final class ArchiveCommand implements Runnable {
   static final class Verify extends OfStore {
     @Option(
         names = "--replay",
-        description =
-            "Also replay each base up to the next, and compare the states. Needs memory for one"
-                + " group.")
+        description = "Also replay each base up to the next, and compare the states.")
     private boolean replays;
 
     @Option(
         names = "--temp-dir",
         paramLabel = "DIR",
-        description = "Where --replay keeps its downloads" + TempDirectory.DEFAULT)
+        description =
+            "Where --replay keeps its downloads, and values that do not fit into memory"
+                + TempDirectory.DEFAULT)
     private @Nullable Path tempDirectory;
 
     @Override
@@ -342,9 +344,16 @@ final class ArchiveCommand implements Runnable {
       Verification check = new Verification(catalog, this::progress);
       check.checkObjects();
       if (replays && check.problems().isEmpty()) {
-        try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory));
+        Path temporary = TempDirectory.choose(tempDirectory);
+        try (Scratch scratch = new Scratch(temporary);
             Disk disk = Disk.lock(scratch.resolve("logs"))) {
-          check.checkReplay(disk);
+          ScratchTier.run(
+              temporary,
+              MemoryFit.ofTool(),
+              tier -> {
+                check.checkReplay(disk, tier);
+                return check;
+              });
         }
       }
       return check;

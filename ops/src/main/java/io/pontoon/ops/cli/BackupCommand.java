@@ -13,6 +13,7 @@ import io.pontoon.ops.objectstore.ArchiveOptions;
 import io.pontoon.ops.objectstore.ObjectStores;
 import io.pontoon.ops.objectstore.S3Location;
 import io.pontoon.ops.process.Logging;
+import io.pontoon.ops.process.MemoryFit;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -85,7 +86,10 @@ final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      description = "Where a dump for S3 is written and verified first" + TempDirectory.DEFAULT)
+      description =
+          TempDirectory.FOR_VALUES
+              + " (default: beside FILE), and where a dump for S3 is written and verified first"
+              + TempDirectory.DEFAULT)
   private Path tempDirectory;
 
   @Mixin private AccessOptions access;
@@ -166,7 +170,9 @@ final class BackupCommand implements Callable<Integer> {
 
   /** Returns the lines that report the result. */
   private List<String> write(Path to, PrintWriter messages) throws IOException, StartupException {
-    BackupFile backup = new BackupFile(access.endpoint("--server", from), to, target());
+    BackupFile backup =
+        new BackupFile(access.endpoint("--server", from), to, target())
+            .spillingTo(TempDirectory.beside(to, tempDirectory), MemoryFit.ofTool());
     Thread discard = new Thread(backup::discard);
     Runtime.getRuntime().addShutdownHook(discard); // for Ctrl-C
     CountDownLatch done = new CountDownLatch(1);

@@ -6,6 +6,9 @@ import io.pontoon.common.env.ErrorText;
 import io.pontoon.node.check.CheckReport;
 import io.pontoon.node.check.DataCheck;
 import io.pontoon.node.server.KeyspaceStateMachines;
+import io.pontoon.ops.backup.ScratchTier;
+import io.pontoon.ops.process.Logging;
+import io.pontoon.ops.process.MemoryFit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -27,7 +30,8 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "0:nothing is damaged",
       "1:damage was found; the report gives the remedy",
-      "2:not checked: invalid arguments, not a data directory, or a node is using it"
+      "2:not checked: invalid arguments, not a data directory, a node is using it, or --temp-dir is"
+          + " full"
     })
 final class CheckCommand implements Callable<Integer> {
   private static final int DAMAGED = 1;
@@ -44,11 +48,23 @@ final class CheckCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print one JSON object instead of text.")
   private boolean json;
 
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = TempDirectory.FOR_VALUES + " (default: beside the data directory).")
+  private Path tempDirectory;
+
   @Override
   public Integer call() {
+    Logging.toStandardError();
+    KeyspaceStateMachines machines = new KeyspaceStateMachines(NodeConfig.defaults());
     CheckReport report;
     try {
-      report = DataCheck.run(directory, new KeyspaceStateMachines(NodeConfig.defaults()));
+      report =
+          ScratchTier.run(
+              TempDirectory.beside(directory, tempDirectory),
+              MemoryFit.ofTool(),
+              tier -> DataCheck.run(directory, machines.withTier(tier)));
     } catch (Disk.DirectoryLockedException running) {
       return refuse("a node is running on " + directory + "; stop it first");
     } catch (FileSystemException refused) {

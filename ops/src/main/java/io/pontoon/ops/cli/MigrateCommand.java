@@ -5,9 +5,11 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.node.legacy.DataMigration;
+import io.pontoon.ops.backup.ScratchTier;
 import io.pontoon.ops.local.ClientPortSpacing;
 import io.pontoon.ops.local.LocalProcess;
 import io.pontoon.ops.process.Logging;
+import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.ProcessText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -63,6 +65,12 @@ final class MigrateCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "The node's settings, if session.max or session.expiry were changed.")
   private @Nullable Path settings;
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = TempDirectory.FOR_VALUES + " (default: beside the data directory).")
+  private @Nullable Path tempDirectory;
 
   @Override
   public Integer call() throws StartupException {
@@ -122,7 +130,12 @@ final class MigrateCommand implements Callable<Integer> {
   private void migrate(Path data, @Nullable Path file) throws IOException, StartupException {
     NodeConfig config = NodeConfig.read(file, ProcessText.environment(), Map.of());
     PrintWriter out = commandLine().getOut();
-    out.println(data + ": " + new DataMigration(data, config).run());
+    String result =
+        ScratchTier.run(
+            TempDirectory.beside(data, tempDirectory),
+            MemoryFit.ofTool(),
+            tier -> new DataMigration(data, config).withTier(tier).run());
+    out.println(data + ": " + result);
     out.flush();
   }
 

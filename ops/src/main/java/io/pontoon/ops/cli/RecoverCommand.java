@@ -7,7 +7,11 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.recover.RecoveryPlan;
 import io.pontoon.node.recover.SurvivingGroup;
 import io.pontoon.node.recover.Survivors;
+import io.pontoon.node.server.KeyspaceStateMachines;
 import io.pontoon.ops.backup.DumpFile;
+import io.pontoon.ops.backup.ScratchTier;
+import io.pontoon.ops.process.Logging;
+import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.process.ProcessText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -71,14 +75,36 @@ final class RecoverCommand implements Callable<Integer> {
       description = "The cluster's name, to confirm possible data loss without a prompt.")
   private String accepted;
 
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = TempDirectory.FOR_VALUES + " (default: beside FILE).")
+  private Path tempDirectory;
+
   @Override
   public Integer call() throws StartupException {
     if (Files.exists(file)) {
       throw new StartupException("recover: " + file + " already exists");
     }
+    Logging.toStandardError();
+    KeyspaceStateMachines machines =
+        new KeyspaceStateMachines(NodeConfig.read(settings, ProcessText.environment(), Map.of()));
     PrintWriter out = spec.commandLine().getOut();
-    try (Survivors survivors =
-        new Survivors(NodeConfig.read(settings, ProcessText.environment(), Map.of()))) {
+    try {
+      return ScratchTier.run(
+          TempDirectory.beside(file, tempDirectory),
+          MemoryFit.ofTool(),
+          tier -> recover(machines.withTier(tier), out));
+    } catch (IOException failed) {
+      throw StartupException.storage("recover: " + ErrorText.of(failed), failed);
+    } finally {
+      out.flush();
+    }
+  }
+
+  private int recover(KeyspaceStateMachines machines, PrintWriter out)
+      throws IOException, StartupException {
+    try (Survivors survivors = new Survivors(machines)) {
       for (Path directory : directories) {
         survivors.add(directory);
       }
@@ -98,10 +124,6 @@ final class RecoverCommand implements Callable<Integer> {
               + " rejoin it; then: pontoon restore %s%n",
           plan.cluster(), file);
       return 0;
-    } catch (IOException failed) {
-      throw StartupException.storage("recover: " + ErrorText.of(failed), failed);
-    } finally {
-      out.flush();
     }
   }
 

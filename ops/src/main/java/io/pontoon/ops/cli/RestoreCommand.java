@@ -7,6 +7,7 @@ import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.backup.OptionRestore;
 import io.pontoon.ops.backup.S3Dump;
 import io.pontoon.ops.backup.Scratch;
+import io.pontoon.ops.backup.ScratchTier;
 import io.pontoon.ops.backup.TargetFit;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
@@ -14,6 +15,7 @@ import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.objectstore.ArchiveOptions;
 import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.ObjectStores;
+import io.pontoon.ops.process.MemoryFit;
 import io.pontoon.ops.transfer.Destination;
 import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.ImportOptions;
@@ -92,7 +94,8 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--temp-dir",
       paramLabel = "DIR",
       description =
-          "Where downloads and a large stream's entries are buffered" + TempDirectory.DEFAULT)
+          "Where downloads, large streams and values that do not fit into memory are kept"
+              + TempDirectory.DEFAULT)
   private Path tempDirectory;
 
   @Option(
@@ -251,8 +254,18 @@ final class RestoreCommand implements Callable<Integer> {
       throws IOException, StartupException {
     try (ObjectStore store = archive.open(source)) {
       store.retryOutages(text -> progress = () -> text);
-      return point.writeDump(
-          store, archive.reader(), scratch, file, text -> progress = () -> text, out);
+      return ScratchTier.run(
+          TempDirectory.choose(tempDirectory),
+          MemoryFit.ofTool(),
+          tier ->
+              point.writeDump(
+                  store,
+                  archive.reader(),
+                  scratch,
+                  tier,
+                  file,
+                  text -> progress = () -> text,
+                  out));
     }
   }
 

@@ -5,6 +5,7 @@ import io.pontoon.common.env.Disk;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.recover.RecoveryPlan;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Timeline;
@@ -100,6 +101,7 @@ final class RestorePoint {
       ObjectStore store,
       Sealer sealer,
       Scratch scratch,
+      ColdTier tier,
       Path file,
       Consumer<String> progress,
       PrintWriter out)
@@ -109,7 +111,7 @@ final class RestorePoint {
       progress.accept("listing the archive");
       Catalog catalog = Catalog.read(chosen);
       try {
-        return writeDump(catalog, scratch, file, progress, out);
+        return writeDump(catalog, scratch, tier, file, progress, out);
       } catch (IOException failed) {
         // If the archiver has pruned the base during the download, try again: a newer base may
         // reach the requested point.
@@ -124,10 +126,15 @@ final class RestorePoint {
   }
 
   private long writeDump(
-      Catalog catalog, Scratch scratch, Path file, Consumer<String> progress, PrintWriter out)
+      Catalog catalog,
+      Scratch scratch,
+      ColdTier tier,
+      Path file,
+      Consumer<String> progress,
+      PrintWriter out)
       throws IOException {
     try (Disk disk = Disk.lock(scratch.resolve(LOGS))) {
-      Restore restore = new Restore(catalog, disk, progress);
+      Restore restore = new Restore(catalog, disk, tier, progress);
       try (Replay replay =
           flush == null ? restore.at(time(), acceptsLoss) : beforeFlush(restore, flush, catalog)) {
         Cut cut = replay.cut();

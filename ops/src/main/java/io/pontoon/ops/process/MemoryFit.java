@@ -61,10 +61,23 @@ public final class MemoryFit {
     return memory <= 0 ? Long.MAX_VALUE : dataBytes("mirror", 1, memory, heap);
   }
 
+  /** The memory for the data that a tool loads; values beyond it go to temporary files. */
+  public static long ofTool() {
+    return ofTool(ProcessMemory.machineBytes(), Runtime.getRuntime().maxMemory());
+  }
+
+  static long ofTool(long memory, long heap) {
+    return memory <= 0 ? heap : Math.max(LEAST_BYTES, leftForData(memory, heap));
+  }
+
+  private static long leftForData(long memory, long heap) {
+    // Netty's buffers may take as much as the heap.
+    return (memory - 2 * heap - JVM_BYTES) / 100 * PERCENT;
+  }
+
   private static long dataBytes(String process, int nodes, long memory, long heap)
       throws StartupException {
-    // Netty's buffers may take as much as the heap.
-    long data = (memory - 2 * heap - JVM_BYTES) / 100 * PERCENT / nodes;
+    long data = leftForData(memory, heap) / nodes;
     if (data < LEAST_BYTES) {
       throw StartupException.configuration(
           "memory.max: "

@@ -68,7 +68,8 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
               AccessControl.OWN_USER,
               router.access().ownPassword());
       Endpoint self = new Endpoint(new HostPort(host, router.port()), access);
-      String summary = file + ": " + new BackupFile(self, file).save();
+      BackupFile backup = new BackupFile(self, file).spillingTo(directory, MemoryFit.ofTool());
+      String summary = file + ": " + backup.save();
       return () -> saved.accept(summary);
     } catch (IllegalStateException | ServerException refused) {
       return () -> failed.accept(Failure.of("ERR " + refused.getMessage()));

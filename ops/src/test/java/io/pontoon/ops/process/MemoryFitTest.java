@@ -33,6 +33,12 @@ class MemoryFitTest {
   }
 
   @Test
+  void aToolGetsWhatANodeWouldButIsNeverRefused() {
+    assertEquals(76, MemoryFit.ofTool(512 * MB, 128 * MB) / MB);
+    assertEquals(16, MemoryFit.ofTool(256 * MB, 64 * MB) / MB);
+  }
+
+  @Test
   void whatTheUserSaysCounts() throws StartupException {
     assertEquals(7, data(NodeConfig.defaults().with(NodeConfig.MEMORY_MAX, 7 * MB), 1, 64, 32));
   }

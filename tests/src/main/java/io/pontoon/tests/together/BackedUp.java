@@ -138,7 +138,7 @@ final class BackedUp implements SharedTask {
       ByteArrayOutputStream dump = new ByteArrayOutputStream();
       RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
       try (SnapshotReader snapshot = store.open(id(part))) {
-        SnapshotExport.write(snapshot, part, to);
+        SnapshotExport.write(snapshot, part, to, null);
       }
       to.end();
       RdbInput in = new RdbInput(dump.toByteArray(), 0, dump.size(), Integer.MAX_VALUE);

@@ -9,14 +9,16 @@ import org.jspecify.annotations.NullMarked;
  * Thresholds are fractions of {@link TierLimits#hotMax}. Thread-safe.
  */
 @NullMarked
-public final class NodeTier implements ColdTier {
+public class NodeTier implements ColdTier {
   /**
    * Above this, loaded data goes cold. No background sweep runs at a start, so the groups that are
    * loaded first must leave room for the keys of the others.
    */
   private static final double LOADING = 0.5;
 
-  /** While a log is replayed, movable values keep this much, since finding the last ones is slow. */
+  /**
+   * While a log is replayed, movable values keep this much, since finding the last ones is slow.
+   */
   private static final double REPLAYED_MOVABLE = 0.15;
 
   /** Above this, lanes sweep in the background. */

@@ -10,6 +10,7 @@ import io.pontoon.node.migration.GroupRules;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.SnapshotLoader;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.index.ValueType;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.List;
 /**
  * Writes the keys of a group's snapshot into a dump that Redis reads. Small values are written one
  * by one as they come. The pages of large ones come apart from their keys, so those of some slots
- * at a time are gathered: the memory needed is that of one slot, or a bounded amount.
+ * at a time are gathered. A tier takes what a single slot has too much.
  */
 public final class SnapshotExport {
   /** Bytes of large values that are gathered at a time; more only for one slot. */
@@ -40,12 +41,14 @@ public final class SnapshotExport {
   private final BackupPart part;
   private final KeyExport keys;
   private final BitSet slots;
+  private final ColdTier tier;
   private final long[] pagedBytes = new long[Slots.COUNT];
   private final List<Span> blocks = new ArrayList<>();
   private PrefixRules rules = PrefixRules.NONE;
   private byte[] databases = {};
 
-  private SnapshotExport(SnapshotReader snapshot, BackupPart part, RdbWriter to) {
+  private SnapshotExport(SnapshotReader snapshot, BackupPart part, RdbWriter to, ColdTier tier) {
+    this.tier = tier;
     this.snapshot = snapshot;
     this.part = part;
     this.keys = new KeyExport(to, part.stamp(), part.unixAhead());
@@ -55,16 +58,18 @@ public final class SnapshotExport {
   /**
    * Writes those keys whose slots the part names and whose time was not up; returns how many.
    *
+   * @param tier null if all gathered values stay in memory
    * @throws IllegalArgumentException when the snapshot is not one of a group's keys
    */
-  public static long write(SnapshotReader snapshot, BackupPart part, RdbWriter to)
+  public static long write(SnapshotReader snapshot, BackupPart part, RdbWriter to, ColdTier tier)
       throws IOException {
-    return write(snapshot, part, to, GATHERED);
+    return write(snapshot, part, to, tier, GATHERED);
   }
 
-  static long write(SnapshotReader snapshot, BackupPart part, RdbWriter to, long gathered)
+  static long write(
+      SnapshotReader snapshot, BackupPart part, RdbWriter to, ColdTier tier, long gathered)
       throws IOException {
-    SnapshotExport export = new SnapshotExport(snapshot, part, to);
+    SnapshotExport export = new SnapshotExport(snapshot, part, to, tier);
     export.writeSmall();
     int from = 0;
     while (from < Slots.COUNT) {
@@ -96,6 +101,7 @@ public final class SnapshotExport {
 
   private Keyspace scratch() {
     Keyspace keyspace = new Keyspace();
+    keyspace.useTier(tier);
     keyspace.rules(rules);
     keyspace.databases().read(databases);
     keyspace.clock(part.stamp());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.rdb.ModuleInput;
@@ -17,6 +18,9 @@ import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.lane.tier.ColdDirectory;
+import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.replica.TwoReplicas;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -31,6 +35,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /** What a group's snapshot holds, written as a dump and read again. */
@@ -40,6 +45,7 @@ class SnapshotExportTest {
 
   private final TwoReplicas group = new TwoReplicas();
   private final BitSet slots = new BitSet();
+  private NodeTier tier;
 
   /** For each exported consumer, how long it was seen after its last delivery; -1 without one. */
   private final List<Long> inactive = new ArrayList<>();
@@ -81,7 +87,7 @@ class SnapshotExportTest {
     RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
     Told told = new Told();
     try (SnapshotReader snapshot = store.open(ID)) {
-      long keys = SnapshotExport.write(snapshot, part, to, gathered);
+      long keys = SnapshotExport.write(snapshot, part, to, tier, gathered);
       to.end();
       assertEquals(dump.size(), to.position());
       RdbReader.read(new RdbInput(dump.toByteArray(), 0, dump.size(), Integer.MAX_VALUE), told);
@@ -170,6 +176,13 @@ class SnapshotExportTest {
     assertTrue(all.get("0 set2").startsWith("1000 "));
     assertEquals(all, exported(1));
     assertEquals(all, exported(300_000));
+
+    ColdDirectory files =
+        ColdDirectory.open(
+            new SimDisk(), Runnable::run, Clock.system(), 0, 1 << 20, Assertions::fail);
+    tier = new NodeTier(new TierLimits(1 << 16, 1 << 30, 1 << 16, 256, 1 << 16), files);
+    assertEquals(all, exported(1), "with less memory than one slot needs");
+    assertTrue(files.writtenBytes() > 500_000 && files.diskBytes() == 0);
   }
 
   @Test

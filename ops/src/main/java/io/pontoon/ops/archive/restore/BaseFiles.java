@@ -12,6 +12,7 @@ import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Manifest;
@@ -20,6 +21,7 @@ import io.pontoon.ops.objectstore.ObjectStore;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Downloads the snapshots of a base to a scratch disk, and makes the groups' states from them. */
 @NullMarked
@@ -31,17 +33,17 @@ public final class BaseFiles {
   private final KeyspaceStateMachines machines;
   private long downloaded;
 
-  BaseFiles(Timeline timeline, Base base, Disk disk) throws IOException {
+  BaseFiles(Timeline timeline, Base base, Disk disk, @Nullable ColdTier tier) throws IOException {
     this.timeline = timeline;
     this.base = base;
     this.snapshots = SnapshotStore.open(disk, NodeFiles.clusterId(base.manifest().cluster()));
     this.map = MessageCodec.decode(ClusterMap.class, base.manifest().map());
-    this.machines = new KeyspaceStateMachines(base.manifest().settings());
+    this.machines = new KeyspaceStateMachines(base.manifest().settings()).withTier(tier);
   }
 
   /** Uses a directory of {@code scratch}, after deleting what an earlier use has left there. */
   public static BaseFiles in(Disk scratch, Timeline timeline, Base base) throws IOException {
-    return new BaseFiles(timeline, base, Spool.emptied(scratch, "base"));
+    return new BaseFiles(timeline, base, Spool.emptied(scratch, "base"), null);
   }
 
   /** A cluster map from before the base. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of all groups at one cut. Each group is replayed twice, first to plan the recovery and
- * then to export its keys, so only one group must fit in memory. The last group of the first pass
+ * then to export its keys, so only one group is loaded at a time. The last group of the first pass
  * is kept for the second.
  */
 @NullMarked

@@ -3,6 +3,7 @@ package io.pontoon.ops.archive.restore;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.BaseName;
@@ -46,10 +47,18 @@ public final class Restore {
   private final Catalog catalog;
   private final Timeline timeline;
   private final Disk scratch;
+  private final @Nullable ColdTier tier;
   private final Consumer<String> progress;
   private final List<String> notes = new ArrayList<>();
 
   public Restore(Catalog catalog, Disk scratch, Consumer<String> progress) {
+    this(catalog, scratch, null, progress);
+  }
+
+  /** With a {@code tier}, the replayed groups may be larger than the memory. */
+  public Restore(
+      Catalog catalog, Disk scratch, @Nullable ColdTier tier, Consumer<String> progress) {
+    this.tier = tier;
     this.catalog = catalog;
     this.timeline = catalog.timeline();
     this.scratch = scratch;
@@ -153,7 +162,7 @@ public final class Restore {
     IOException first = null;
     for (Base base : bases) {
       try {
-        Spool spool = new Spool(timeline, base, Spool.emptied(scratch, "base"), progress);
+        Spool spool = new Spool(timeline, base, Spool.emptied(scratch, "base"), tier, progress);
         catalog
             .unusableByName()
             .forEach(

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.LogEntry;
 import io.pontoon.ops.archive.LogHeader;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A base and the entries after it on a scratch disk, split by group. */
 @NullMarked
@@ -39,11 +41,12 @@ final class Spool {
   private final TreeMap<Long, ClusterSettings> options = new TreeMap<>();
 
   /** Downloads the base into an empty directory. */
-  Spool(Timeline timeline, Base base, Disk disk, Consumer<String> progress) throws IOException {
+  Spool(Timeline timeline, Base base, Disk disk, @Nullable ColdTier tier, Consumer<String> progress)
+      throws IOException {
     this.disk = disk;
     this.base = base;
     this.baseIndexes = base.cut().indexes();
-    this.files = new BaseFiles(timeline, base, disk);
+    this.files = new BaseFiles(timeline, base, disk, tier);
     try (Reads pieces = timeline.pieces(base)) {
       download(pieces, progress);
     }

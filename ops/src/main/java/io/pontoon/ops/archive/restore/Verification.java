@@ -3,6 +3,7 @@ package io.pontoon.ops.archive.restore;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.archive.LogMark;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Catalog;
@@ -171,22 +172,28 @@ public final class Verification {
    * replayed to the end of the log.
    */
   public void checkReplay(Disk scratch) throws IOException {
+    checkReplay(scratch, null);
+  }
+
+  /** With a {@code tier}, the replayed groups may be larger than the memory. */
+  public void checkReplay(Disk scratch, @Nullable ColdTier tier) throws IOException {
     for (Range range : catalog.ranges()) {
       List<Base> bases = range.bases();
       for (int i = 1; i < bases.size(); i++) {
         Base base = bases.get(i - 1);
         Base next = bases.get(i);
-        passes(base, () -> compare(range, base, next, scratch));
+        passes(base, () -> compare(range, base, next, scratch, tier));
       }
       if (!bases.isEmpty()) {
-        passes(bases.getLast(), () -> replayToEnd(range, scratch));
+        passes(bases.getLast(), () -> replayToEnd(range, scratch, tier));
       }
     }
   }
 
-  private void compare(Range range, Base base, Base next, Disk scratch) throws IOException {
-    Spool earlier = new Spool(timeline, base, Spool.emptied(scratch, "earlier"), progress);
-    Spool later = new Spool(timeline, next, Spool.emptied(scratch, "later"), progress);
+  private void compare(Range range, Base base, Base next, Disk scratch, @Nullable ColdTier tier)
+      throws IOException {
+    Spool earlier = new Spool(timeline, base, Spool.emptied(scratch, "earlier"), tier, progress);
+    Spool later = new Spool(timeline, next, Spool.emptied(scratch, "later"), tier, progress);
     try (Replay replayed =
             new Restore(catalog, scratch, progress).between(range, base, next, earlier);
         Replay stored = new Replay(later, next.cut(), null, progress)) {
@@ -204,11 +211,11 @@ public final class Verification {
     }
   }
 
-  private void replayToEnd(Range range, Disk scratch) throws IOException {
+  private void replayToEnd(Range range, Disk scratch, @Nullable ColdTier tier) throws IOException {
     Spool.emptied(scratch, "later");
     Spool.emptied(scratch, "earlier");
     try (Replay replay =
-        new Restore(catalog, scratch, progress).within(range, Restore.LATEST, false)) {
+        new Restore(catalog, scratch, tier, progress).within(range, Restore.LATEST, false)) {
       replay.plan();
     }
   }

@@ -1,0 +1,84 @@
+package io.pontoon.ops.backup;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Disk;
+import io.pontoon.common.env.ErrorText;
+import io.pontoon.node.lane.tier.ColdDirectory;
+import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.lane.tier.TierLimits;
+import io.pontoon.node.store.cold.TierUsage;
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Lets a tool load more data than fits into its memory, by moving values to unnamed files as a node
+ * with tiering does. Data below half the memory limit creates no file, and the disk may be full as
+ * long as the data fits into memory.
+ */
+@NullMarked
+public final class ScratchTier extends NodeTier {
+  /** The space that is left for the tool's output, and for a node on the same disk. */
+  private static final long FREE_BYTES_MIN = 64 << 20;
+
+  /** Work with keyspaces that use the tier. It must close them, which frees their files. */
+  public interface Work<T, E extends Exception> {
+    T run(NodeTier tier) throws IOException, E;
+  }
+
+  private ScratchTier(TierLimits limits, ColdDirectory files) {
+    super(limits, files);
+  }
+
+  /**
+   * Runs the work, and returns its result.
+   *
+   * @throws IOException also if the directory's disk fails, or is full when memory is full too
+   */
+  public static <T, E extends Exception> T run(Path directory, long memoryBytes, Work<T, E> work)
+      throws IOException, E {
+    return run(Disk.unnamed(directory), memoryBytes, work);
+  }
+
+  static <T, E extends Exception> T run(Disk disk, long memoryBytes, Work<T, E> work)
+      throws IOException, E {
+    TierLimits limits = TierLimits.of(memoryBytes, Long.MAX_VALUE);
+    ColdDirectory files =
+        ColdDirectory.open(
+            disk,
+            Runnable::run,
+            Clock.system(),
+            FREE_BYTES_MIN,
+            limits.unsyncedMax(),
+            failure -> stop(ErrorText.of(failure).replaceFirst("; .*", "")));
+    try {
+      return work.run(new ScratchTier(limits, files));
+    } catch (IOError failed) {
+      throw new IOException(
+          "cannot keep values in temporary files in %s: %s; name a directory with enough free space with --temp-dir"
+              .formatted(disk.describe(), failed.getCause().getMessage()),
+          failed);
+    }
+  }
+
+  /** A node refuses writes at this point. A tool cannot, and would be killed without a message. */
+  @Override
+  public synchronized void report(TierUsage before, TierUsage after) {
+    super.report(before, after);
+    long limit = limits().memoryMax();
+    if (after.hotBytes() > before.hotBytes() && usage().hotBytes() > limit && files().isFull()) {
+      stop(
+          String.format(
+              Locale.ROOT,
+              "it is full or not writable, and the data exceeds %,d bytes of memory",
+              limit));
+    }
+  }
+
+  /** Throws an error, because a replay would take an exception for damaged data. */
+  private static void stop(String reason) {
+    throw new IOError(new IOException(reason));
+  }
+}

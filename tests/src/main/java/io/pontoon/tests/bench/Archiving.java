@@ -26,7 +26,6 @@ final class Archiving implements AutoCloseable {
   private static final int KEYS = 100_000;
   private static final double RATE = 10e6;
   private static final int ROUNDS = 5;
-  private static final int LEADER_COLUMN = 6;
 
   private final Run run;
   private final Cluster cluster;
@@ -103,7 +102,7 @@ final class Archiving implements AutoCloseable {
           "%.2f s at p99 with %.1f MB/s".formatted(p99, rate / 1e6),
           "3 s with 10 MB/s",
           p99 <= 3 && rate >= 0.95 * RATE);
-      cluster.kill(Integer.parseInt(cluster.shards().getLast()[LEADER_COLUMN].replace("node", "")));
+      cluster.kill(Cluster.leader(cluster.shards().getLast()));
       double most = archive.lags(20).getLast();
       writer.stop();
       String gaps = archive.info("gaps");

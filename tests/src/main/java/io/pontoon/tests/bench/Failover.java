@@ -36,7 +36,6 @@ final class Failover {
 
   private static final int GIVE_UP_SECONDS = 30;
   private static final int LEADER_MILLIS = 50;
-  private static final int LEADER_COLUMN = 6;
 
   private Failover() {}
 
@@ -49,8 +48,7 @@ final class Failover {
       for (int kill = 1; kill <= kills; kill++) {
         Run.pause((long) (run.decimal("pause") * 1_000));
         List<String[]> groups = cluster.shards();
-        int node =
-            Integer.parseInt(groups.get(kill % groups.size())[LEADER_COLUMN].replace("node", ""));
+        int node = Cluster.leader(groups.get(kill % groups.size()));
         long millis = outageNanos(cluster, node, KEYS_PER_GROUP * run.number("shards")) / 1_000_000;
         run.print("kill %d, node%d: %d ms".formatted(kill, node, millis));
         if (millis >= LEADER_MILLIS) {

@@ -5,6 +5,7 @@ import io.pontoon.tests.bench.cost.LaneWork;
 import io.pontoon.tests.bench.everyday.Everyday;
 import io.pontoon.tests.bench.harness.Workload;
 import io.pontoon.tests.bench.harness.Writer;
+import io.pontoon.tests.bench.tiering.TieringWorkload;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -80,6 +81,7 @@ final class Workloads {
           Everyday.WORKLOAD,
           Import.WORKLOAD,
           Mirroring.WORKLOAD,
+          TieringWorkload.WORKLOAD,
           Failover.WORKLOAD,
           Detection.WORKLOAD,
           Reads.WORKLOAD,

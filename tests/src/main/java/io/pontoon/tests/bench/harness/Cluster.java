@@ -24,6 +24,9 @@ public final class Cluster implements AutoCloseable {
 
   private static final Pattern READY = Pattern.compile("ready: redis-cli (.*)");
 
+  private static final String LISTENS = "listens on port";
+  private static final int LEADER_COLUMN = 6;
+
   public final Run run;
 
   /** The first router's port. */
@@ -44,6 +47,18 @@ public final class Cluster implements AutoCloseable {
   /** A cluster of the version that {@code launcher} starts, in the directory {@code name}. */
   public Cluster(Run run, Path launcher, String name, String javaOptions, String... options)
       throws Exception {
+    this(run, launcher, name, javaOptions, List.of(), options);
+  }
+
+  /** A cluster whose nodes start in {@code groups}, which has one for each node or is empty. */
+  public Cluster(
+      Run run,
+      Path launcher,
+      String name,
+      String javaOptions,
+      List<ControlGroup> groups,
+      String... options)
+      throws Exception {
     this.run = run;
     this.launcher = launcher.toString();
     this.directory = run.directory.resolve(name);
@@ -54,6 +69,12 @@ public final class Cluster implements AutoCloseable {
       start.addAll(List.of("--port", "0"));
     }
     start.addAll(run.settings);
+    if (!groups.isEmpty()) {
+      command(Stream.concat(start.stream(), Stream.of("--configure-only")).toArray(String[]::new));
+      for (int node = 1; node <= groups.size(); node++) {
+        startIn(groups.get(node - 1), node);
+      }
+    }
     command(start.toArray(String[]::new));
     port = routerPort(1);
     Matcher ready = READY.matcher(output());
@@ -65,11 +86,16 @@ public final class Cluster implements AutoCloseable {
     List<String> line = new ArrayList<>(List.of(launcher, "cluster"));
     line.addAll(List.of(words));
     line.addAll(List.of("--dir", directory.toString()));
-    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
-    builder.environment().merge("PONTOON_JAVA_OPTS", javaOptions, (set, more) -> set + " " + more);
+    ProcessBuilder builder = builder(line).redirectErrorStream(true);
     if (builder.redirectOutput(run.directory.resolve("output").toFile()).start().waitFor() != 0) {
       throw new IOException(String.join(" ", line) + ": " + output());
     }
+  }
+
+  private ProcessBuilder builder(List<String> line) {
+    ProcessBuilder builder = new ProcessBuilder(line);
+    builder.environment().merge("PONTOON_JAVA_OPTS", javaOptions, (set, more) -> set + " " + more);
+    return builder;
   }
 
   /** What the last {@link #command} printed. */
@@ -108,6 +134,11 @@ public final class Cluster implements AutoCloseable {
         .map(row -> row.strip().split(" +"))
         .filter(cells -> cells[0].matches("\\d+"))
         .toList();
+  }
+
+  /** The node that leads the group of a row of {@link #shards}. */
+  public static int leader(String[] shard) {
+    return Integer.parseInt(shard[LEADER_COLUMN].replace("node", ""));
   }
 
   public int routerPort(int router) throws IOException {
@@ -169,11 +200,21 @@ public final class Cluster implements AutoCloseable {
    * process.
    */
   public Process startDirectly(int node) throws Exception {
-    String config = data(node).resolveSibling("config.yaml").toString();
     return Processes.start(
-        new ProcessBuilder(launcher, "node", "--config", config),
-        run.directory.resolve("restarted"),
-        "listens on port");
+        new ProcessBuilder(nodeCommand(node)), run.directory.resolve("restarted"), LISTENS);
+  }
+
+  /** Starts a stopped node inside a control group, and returns when it accepts connections. */
+  public void startIn(ControlGroup group, int node) throws Exception {
+    Process process =
+        Processes.start(
+            builder(group.command(nodeCommand(node))), data(node).resolveSibling("log"), LISTENS);
+    Files.writeString(data(node).resolveSibling("pid"), process.pid() + "\n");
+  }
+
+  private List<String> nodeCommand(int node) {
+    return List.of(
+        launcher, "node", "--config", data(node).resolveSibling("config.yaml").toString());
   }
 
   /** The bytes that the node has sent to the disk since its start, as the kernel counts them. */

@@ -22,7 +22,9 @@ public final class Writer {
   private final long began = System.nanoTime();
   private long ended;
 
-  private Writer(int port, int keys, int valueBytes, boolean random, long count, double rate) {
+  /** Writes the keys from {@code from} on in order, or random ones below {@code keys}. */
+  private Writer(
+      int port, int from, int keys, int valueBytes, boolean random, long count, double rate) {
     this.valueBytes = valueBytes;
     byte[] values = new byte[valueBytes + PIPELINE_BYTES];
     new SplittableRandom(0).nextBytes(values);
@@ -33,7 +35,7 @@ public final class Writer {
         request -> {
           long first = request.number() * pipeline;
           for (int i = 0; i < Math.min(pipeline, count - first); i++) {
-            long key = random ? request.random.nextInt(keys) : first + i;
+            long key = random ? request.random.nextInt(keys) : from + first + i;
             int offset = random ? request.random.nextInt(PIPELINE_BYTES) : offset(key);
             request.begin(3).add("SET").add(key(key)).add(values, offset, valueBytes);
           }
@@ -48,8 +50,13 @@ public final class Writer {
 
   /** Writes each key once, as fast as the server takes them. */
   public static Writer fill(Run run, int port, int keys, int valueBytes) {
-    Writer writer = new Writer(port, keys, valueBytes, false, keys, UNLIMITED).join();
-    run.log("loaded %d keys: %s".formatted(keys, writer));
+    return extend(run, port, 0, keys, valueBytes);
+  }
+
+  /** As {@link #fill}, for a server that already has the first {@code from} keys. */
+  public static Writer extend(Run run, int port, int from, int keys, int valueBytes) {
+    Writer writer = new Writer(port, from, keys, valueBytes, false, keys - from, UNLIMITED).join();
+    run.log("loaded %d keys: %s".formatted(keys - from, writer));
     return writer;
   }
 
@@ -58,7 +65,7 @@ public final class Writer {
    * second.
    */
   public static Writer overwrite(int port, int keys, int valueBytes, long count, double rate) {
-    return new Writer(port, keys, valueBytes, true, count, rate);
+    return new Writer(port, 0, keys, valueBytes, true, count, rate);
   }
 
   public static String key(long number) {

@@ -46,7 +46,12 @@ public final class MemoryFit {
     if (config.get(NodeConfig.MEMORY_MAX) != 0 || memory <= 0) {
       return config;
     }
-    return config.with(NodeConfig.MEMORY_MAX, dataBytes("node", nodes, memory, heap));
+    long data = dataBytes("node", nodes, memory, heap);
+    if (config.get(NodeConfig.TIERING_DATA_MAX) > 0) {
+      data /= 2;
+      log.info("tiering: memory.max is {} MB, which leaves as much for the page cache", data / MB);
+    }
+    return config.with(NodeConfig.MEMORY_MAX, data);
   }
 
   /** The memory limit of a mirror: {@code given}, or for 0 what a node would have. */

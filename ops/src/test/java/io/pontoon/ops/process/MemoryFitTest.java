@@ -25,6 +25,14 @@ class MemoryFitTest {
   }
 
   @Test
+  void tieringLeavesHalfForThePageCacheUnlessALimitIsGiven() throws StartupException {
+    NodeConfig tiered = NodeConfig.defaults().with(NodeConfig.TIERING_DATA_MAX, 1_000 * MB);
+    assertEquals(38, data(tiered, 1, 512, 128));
+    assertEquals(140, data(tiered, 1, 1_024, 256));
+    assertEquals(200, data(tiered.with(NodeConfig.MEMORY_MAX, 200 * MB), 1, 1_024, 256));
+  }
+
+  @Test
   void aMirrorGetsWhatANodeWould() throws StartupException {
     assertEquals(76, MemoryFit.ofMirror(0, 512 * MB, 128 * MB) / MB);
     assertEquals(716, MemoryFit.ofMirror(0, 1L << 40, 64L << 30) >> 30);

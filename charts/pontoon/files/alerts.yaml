@@ -180,6 +180,15 @@ groups:
       summary: The disk of node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is nearly full, or will be full within 4 hours.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
       runbook: ops/docs/runbooks/DiskFull.md
+  - alert: PontoonColdReadsSlow
+    expr: (max by (namespace, service, cluster, node) (pontoon_tiering_wait_ratio)) > 0.5
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: The lanes of node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} wait for cold values {{ $value | humanizePercentage }} of the time.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ColdReadsSlow?viewPanel=42109
+      runbook: ops/docs/runbooks/ColdReadsSlow.md
   - alert: PontoonMemoryFull
     expr: (sum by (namespace, service, cluster) (rate(pontoon_command_failures_total{reason="oom"}[5m]))) > 0
     for: 1m
@@ -190,7 +199,7 @@ groups:
       runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFull?viewPanel=81296
       runbook: ops/docs/runbooks/MemoryFull.md
   - alert: PontoonMemoryFull
-    expr: (max by (namespace, service, cluster, node) (pontoon_memory_data_bytes) / (max by (namespace, service, cluster, node) (pontoon_memory_limit_bytes) > 0)) > 0.85
+    expr: ((max by (namespace, service, cluster, node) (pontoon_tiering_fixed_bytes) / (max by (namespace, service, cluster, node) (pontoon_tiering_memory_max_bytes) > 0) > max by (namespace, service, cluster, node) (pontoon_memory_data_bytes) / (max by (namespace, service, cluster, node) (pontoon_memory_limit_bytes) > 0) or max by (namespace, service, cluster, node) (pontoon_memory_data_bytes) / (max by (namespace, service, cluster, node) (pontoon_memory_limit_bytes) > 0))) > 0.85
     for: 10m
     labels:
       severity: warning
@@ -199,7 +208,7 @@ groups:
       runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFull?viewPanel=81296
       runbook: ops/docs/runbooks/MemoryFull.md
   - alert: PontoonMemoryFragmented
-    expr: max by (namespace, service, cluster, node) (pontoon_memory_slack_bytes) > 2^27 > max by (namespace, service, cluster, node) (pontoon_memory_data_bytes) / 2
+    expr: max by (namespace, service, cluster, node) (pontoon_memory_slack_bytes) > 2^27 > (max by (namespace, service, cluster, node) (pontoon_tiering_hot_bytes) > 0 or max by (namespace, service, cluster, node) (pontoon_memory_data_bytes)) / 2
     for: 10m
     labels:
       severity: warning

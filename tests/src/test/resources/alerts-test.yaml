@@ -167,6 +167,56 @@ tests:
         summary: The store of node 1 of cluster c keeps 512MiB of unused memory resident.
         runbook: ops/docs/runbooks/MemoryFragmented.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFragmented?viewPanel=47017
+# On tiered nodes, holes are compared with the hot data, and what cannot go cold with memory.max. Node 3 may evict any key.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_memory_data_bytes{cluster="c",node="1"}', values: '8388608000x20'}
+  - {series: 'pontoon_memory_limit_bytes{cluster="c",node="1"}', values: '10485760000x20'}
+  - {series: 'pontoon_tiering_hot_bytes{cluster="c",node="1"}', values: '943718400x20'}
+  - {series: 'pontoon_tiering_fixed_bytes{cluster="c",node="1"}', values: '314572800x20'}
+  - {series: 'pontoon_tiering_memory_max_bytes{cluster="c",node="1"}', values: '1048576000x20'}
+  - {series: 'pontoon_memory_slack_bytes{cluster="c",node="1"}', values: '629145600x20'}
+  - {series: 'pontoon_tiering_wait_ratio{cluster="c",node="1"}', values: '0.2x20'}
+  - {series: 'pontoon_memory_data_bytes{cluster="c",node="2"}', values: '4194304000x20'}
+  - {series: 'pontoon_memory_limit_bytes{cluster="c",node="2"}', values: '10485760000x20'}
+  - {series: 'pontoon_tiering_hot_bytes{cluster="c",node="2"}', values: '943718400x20'}
+  - {series: 'pontoon_tiering_fixed_bytes{cluster="c",node="2"}', values: '943718400x20'}
+  - {series: 'pontoon_tiering_memory_max_bytes{cluster="c",node="2"}', values: '1048576000x20'}
+  - {series: 'pontoon_memory_slack_bytes{cluster="c",node="2"}', values: '10485760x20'}
+  - {series: 'pontoon_tiering_wait_ratio{cluster="c",node="2"}', values: '0.75x20'}
+  - {series: 'pontoon_memory_data_bytes{cluster="c",node="3"}', values: '4194304000x20'}
+  - {series: 'pontoon_memory_limit_bytes{cluster="c",node="3"}', values: '0x20'}
+  - {series: 'pontoon_tiering_hot_bytes{cluster="c",node="3"}', values: '943718400x20'}
+  - {series: 'pontoon_tiering_fixed_bytes{cluster="c",node="3"}', values: '943718400x20'}
+  - {series: 'pontoon_tiering_memory_max_bytes{cluster="c",node="3"}', values: '1048576000x20'}
+  - {series: 'pontoon_memory_slack_bytes{cluster="c",node="3"}', values: '10485760x20'}
+  - {series: 'pontoon_tiering_wait_ratio{cluster="c",node="3"}', values: '0x20'}
+  alert_rule_test:
+  - alertname: PontoonMemoryFragmented
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {cluster: c, node: 1, severity: warning}
+      exp_annotations:
+        summary: The store of node 1 of cluster c keeps 600MiB of unused memory resident.
+        runbook: ops/docs/runbooks/MemoryFragmented.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFragmented?viewPanel=47017
+  - alertname: PontoonMemoryFull
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {cluster: c, node: 2, severity: warning}
+      exp_annotations:
+        summary: Data on node 2 of cluster c uses 90% of the memory limit.
+        runbook: ops/docs/runbooks/MemoryFull.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFull?viewPanel=81296
+  - {alertname: PontoonColdReadsSlow, eval_time: 14m}
+  - alertname: PontoonColdReadsSlow
+    eval_time: 16m
+    exp_alerts:
+    - exp_labels: {cluster: c, node: 2, severity: warning}
+      exp_annotations:
+        summary: The lanes of node 2 of cluster c wait for cold values 75% of the time.
+        runbook: ops/docs/runbooks/ColdReadsSlow.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/ColdReadsSlow?viewPanel=42109
 # Only Pontoon's own processes count, and no node was ever scraped.
 - interval: 1m
   input_series:

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeMemory;
+import io.pontoon.common.protocol.NodeTiering;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** INFO of a real router, in front of nodes that say what a test wants. */
 @Tag("integration")
@@ -180,7 +183,8 @@ class InfoTest {
   @Test
   void residentMemoryIsMeasuredAndCountsEachProcessOnce() throws IOException {
     for (int node = 1; node <= 3; node++) {
-      NodeMemory resident = new NodeMemory(node / 3, 90 << 20, 40 << 20, node == 2, 7, 0);
+      NodeMemory resident =
+          new NodeMemory(node / 3, 90 << 20, 40 << 20, node == 2, 7, 0, NodeTiering.OFF);
       cluster.report(node, new NodeData(0, 0, 0, 0, 1 << 20, 4 << 20, 1, 0, 0, resident));
     }
     Map<String, String> fields = fields(info("memory", "stats"));
@@ -192,6 +196,73 @@ class InfoTest {
     assertEquals("21", fields.get("active_defrag_hits"));
     try (TestClient client = new TestClient(router.port())) {
       assertTrue(client.call("MEMORY", "DOCTOR").contains("Node 1 keeps 40.00M of unused memory"));
+    }
+  }
+
+  /** Node 2 reports a data-max of 1,000 MiB, a memory.max of 20 MiB, and 18 MiB in memory. */
+  private void reportTiered(long run, long used, long fixed, long slack, int fullDisks) {
+    long cold = (used - 18) << 20;
+    NodeTiering tiering =
+        new NodeTiering(
+            1,
+            fullDisks,
+            1_000 << 20,
+            20 << 20,
+            18 << 20,
+            fixed << 20,
+            cold,
+            9,
+            cold,
+            cold + 1,
+            5,
+            6,
+            7,
+            8);
+    NodeMemory memory = new NodeMemory(1, 58 << 20, slack << 20, false, 0, 0, tiering);
+    cluster.report(2, new NodeData(0, 0, 0, 0, used << 20, 1_000 << 20, run, 64 << 20, 0, memory));
+  }
+
+  @Test
+  void coldValuesCountAsDataButNotAsResidentMemory() throws IOException {
+    assertFalse(info("everything").contains("tiering"));
+    reportTiered(1, 498, 4, 10, 0);
+    Map<String, String> fields = fields(info("memory", "stats"));
+    Map.of(
+            "used_memory", 500 << 20,
+            "maxmemory", 1_008 << 20,
+            "total_system_memory", 64 << 20,
+            "allocator_allocated", 20 << 20,
+            "allocator_frag_ratio", "1.50",
+            "mem_fragmentation_ratio", "3.00",
+            "tiering_nodes", 1,
+            "tiering_hot_bytes", 18 << 20,
+            "tiering_cold_bytes", 480 << 20,
+            "tiering_reads", 5)
+        .forEach((name, value) -> assertEquals(value.toString(), fields.get(name), name));
+    reportTiered(2, 498, 4, 10, 0);
+    assertEquals("10", fields(info("stats")).get("tiering_reads"));
+    try (TestClient client = new TestClient(router.port())) {
+      assertEquals("All nodes have room for more data.", client.call("MEMORY", "DOCTOR"));
+      assertEquals(1, client.call("MEMORY", "MALLOC-STATS").split(",hot=", -1).length - 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "900 | 4 | 0 | 0 | 900.00M, and its tiering.data-max is 1000.00M; delete keys, raise"
+            + " tiering",
+        "100 | 18 | 0 | 0 | 18.00M that cannot go cold, and its memory.max is 20.00M; delete keys",
+        "100 | 18 | 0 | 1 | its disk takes no more cold values",
+        "500 | 4 | 60 | 0 | 60.00M of unused memory resident in addition to 18.00M"
+      })
+  void theDoctorNamesWhatATieredNodeLacks(
+      long used, long fixed, long slack, int fullDisks, String advice) throws IOException {
+    reportTiered(1, used, fixed, slack, fullDisks);
+    try (TestClient client = new TestClient(router.port())) {
+      String report = client.call("MEMORY", "DOCTOR");
+      assertTrue(report.contains(advice), report);
     }
   }
 

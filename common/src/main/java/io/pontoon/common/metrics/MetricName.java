@@ -492,7 +492,11 @@ public enum MetricName {
       "",
       "Keys evicted by memory.policy; reported by the leader"),
   DATA_BYTES(
-      Of.NODE, "pontoon_memory_data_bytes", Kind.GAUGE, "", "Memory used by keys and values"),
+      Of.NODE,
+      "pontoon_memory_data_bytes",
+      Kind.GAUGE,
+      "",
+      "Memory used by keys and values; cold values count with their full size"),
   MEMORY_LIMIT(
       Of.NODE,
       "pontoon_memory_limit_bytes",
@@ -518,6 +522,69 @@ public enum MetricName {
       Kind.GAUGE,
       "",
       "Heap that the node's groups use of memory.buffers-max"),
+  TIERING_DATA_MAX(
+      Of.NODE,
+      "pontoon_tiering_data_max_bytes",
+      Kind.GAUGE,
+      "",
+      "The node's tiering.data-max. Without tiering, this and the other metrics of tiering are 0"),
+  TIERING_MEMORY_MAX(
+      Of.NODE, "pontoon_tiering_memory_max_bytes", Kind.GAUGE, "", "A tiered node's memory.max"),
+  TIERING_HOT(
+      Of.NODE, "pontoon_tiering_hot_bytes", Kind.GAUGE, "", "A tiered node's data in memory"),
+  TIERING_FIXED(
+      Of.NODE,
+      "pontoon_tiering_fixed_bytes",
+      Kind.GAUGE,
+      "",
+      "The data in memory that cannot go cold; all of it while the disk takes no cold values"),
+  TIERING_COLD_VALUES(
+      Of.NODE,
+      "pontoon_tiering_cold_values",
+      Kind.GAUGE,
+      "",
+      "Values and pages that are in cold files"),
+  TIERING_COLD(
+      Of.NODE, "pontoon_tiering_cold_bytes", Kind.GAUGE, "", "Total length of the cold values"),
+  TIERING_DISK(
+      Of.NODE,
+      "pontoon_tiering_disk_bytes",
+      Kind.GAUGE,
+      "",
+      "Size of the cold files, including garbage"),
+  TIERING_DISK_FULL(
+      Of.NODE,
+      "pontoon_tiering_disk_full",
+      Kind.GAUGE,
+      "",
+      "1 while the disk takes no more cold values"),
+  TIERING_READS(
+      Of.NODE,
+      "pontoon_tiering_reads_total",
+      Kind.COUNT,
+      "",
+      "Reads of cold values, including those that the page cache has served"),
+  TIERING_READ_BYTES(
+      Of.NODE, "pontoon_tiering_read_bytes_total", Kind.COUNT, "", "Bytes of cold values read"),
+  TIERING_READ_TIME(
+      Of.NODE,
+      "pontoon_tiering_read_seconds_total",
+      Kind.COUNT,
+      "",
+      "Time spent waiting for reads of cold values"),
+  TIERING_WRITTEN(
+      Of.NODE,
+      "pontoon_tiering_written_bytes_total",
+      Kind.COUNT,
+      "",
+      "Bytes written to cold files"),
+  TIERING_WAIT(
+      Of.NODE,
+      "pontoon_tiering_wait_ratio",
+      Kind.GAUGE,
+      "",
+      "Share of the last five minutes that the lanes with keys have waited for cold values, on"
+          + " average"),
   MAP_NODES(
       Of.NODE,
       "pontoon_map_nodes",
@@ -918,7 +985,7 @@ public enum MetricName {
       "pontoon_memory_resident_bytes",
       Kind.GAUGE,
       "",
-      "Resident memory of the process"),
+      "Resident memory of the process; with tiering, without mapped files"),
   BUILD_INFO(
       Of.PROCESS,
       "pontoon_build_info",

@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** What the whole process takes. */
 public final class ProcessMemory {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String RESIDENT = "VmRSS:";
+  private static final String RESIDENT_FILES = "RssFile:";
 
   /** Set by the launcher if a cgroup allows less than the machine has. */
   private static final String CGROUP_LIMIT = "pontoon.memory.mb";
@@ -46,18 +48,32 @@ public final class ProcessMemory {
 
   /** 0 where the system does not tell it. */
   public static long residentBytes() {
-    if (!Files.exists(STATUS)) {
-      return 0;
-    }
+    return bytes(status(), RESIDENT);
+  }
+
+  /**
+   * The resident memory without the cached pages of mapped files, which the kernel can drop at any
+   * time. Shared memory counts, because ZGC maps the heap that way. 0 if it is not known.
+   */
+  public static long anonymousBytes() {
+    List<String> status = status();
+    return bytes(status, RESIDENT) - bytes(status, RESIDENT_FILES);
+  }
+
+  private static List<String> status() {
     try {
-      for (String line : Files.readAllLines(STATUS)) {
-        if (line.startsWith(RESIDENT)) {
-          return Long.parseLong(line.substring(RESIDENT.length()).replace("kB", "").strip()) * 1024;
-        }
-      }
-      return 0;
+      return Files.exists(STATUS) ? Files.readAllLines(STATUS) : List.of();
     } catch (IOException e) {
-      return 0;
+      return List.of();
     }
+  }
+
+  private static long bytes(List<String> status, String field) {
+    for (String line : status) {
+      if (line.startsWith(field)) {
+        return Long.parseLong(line.substring(field.length()).replace("kB", "").strip()) * 1024;
+      }
+    }
+    return 0;
   }
 }

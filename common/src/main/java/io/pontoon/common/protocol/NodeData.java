@@ -7,7 +7,7 @@ package io.pontoon.common.protocol;
  * @param misses keys that they have not found
  * @param expired keys that expired in groups which the node led
  * @param evicted keys that were evicted there
- * @param usedBytes memory of all its data
+ * @param usedBytes memory of all its data, in which cold values count with their full size
  * @param maxBytes how much that may be; 0: not bounded
  * @param run differs after each start of the node; 0 from a build that does not tell it
  * @param machineBytes memory of the node's machine or container; 0: not known
@@ -54,6 +54,11 @@ public record NodeData(
   public NodeData(
       long hits, long misses, long expired, long evicted, long usedBytes, long maxBytes) {
     this(hits, misses, expired, evicted, usedBytes, maxBytes, 0, 0, 0);
+  }
+
+  /** The part of {@link #usedBytes} that is in memory. */
+  public long hotBytes() {
+    return usedBytes - memory.tiering().savedBytes();
   }
 
   /** This and another's together, with the run and the machine of this one. */

@@ -32,7 +32,7 @@ public record NodeVitals(
       new NodeVitals(
           "",
           Memory.NONE,
-          new Disk(0, 0, 0, false, new Syncs(0, 0, 0, 0)),
+          new Disk(0, 0, 0, false, new Syncs(0, 0, 0, 0), 0),
           new Raft(0, 0, 0, 0, 0, 0, 0, false, 0),
           new Placement(0, List.of(), 0, 0),
           0,
@@ -59,9 +59,16 @@ public record NodeVitals(
    * @param shrinkPerHour the loss of free bytes, measured over the last half hour; 0 during the
    *     node's first half hour
    * @param full whether the node accepts no commands into its log
+   * @param coldWaitPercent the share of the last five minutes that the lanes with keys have waited
+   *     for cold values, on average
    */
   public record Disk(
-      long freeBytes, long sizeBytes, long shrinkPerHour, boolean full, Syncs syncs) {}
+      long freeBytes,
+      long sizeBytes,
+      long shrinkPerHour,
+      boolean full,
+      Syncs syncs,
+      int coldWaitPercent) {}
 
   /**
    * The WAL's syncs in the last {@link RouterVitals#WINDOW_SECONDS}.

@@ -56,7 +56,9 @@ public final class GroupSize {
     for (int node = 0; node < layout.takes.length; node++) {
       LoadReport report = plan.space.report(node);
       if (layout.takes[node] && report != null) {
-        limit = Math.min(limit, ofMemory(report.memoryMax()));
+        // A full disk lowers a tiered node's capacity only for a while, which must split no group.
+        boolean isLowered = report.tiering().fullDisks() > 0;
+        limit = Math.min(limit, ofMemory(isLowered ? report.configuredMax() : report.memoryMax()));
         takers++;
       }
     }

@@ -1,5 +1,6 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.ring.Slots;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * A node's report to the controller about its size, its memory, its disk and its replicas. Sizes
  * are in bytes.
  *
- * @param memoryMax the node's {@code memory.max}; 0 if it has no limit
+ * @param memoryMax the node's {@code memory.max}, or its capacity if it is tiered; 0 if it has no
+ *     limit
  * @param evicts whether the node may evict any key, so that it accepts writes at its limit
  * @param diskTotal 0 if it is not known
  * @param unfitToLead whether the node gives up leaderships, and should be given none
@@ -30,7 +32,8 @@ public record LoadReport(
     List<Group> groups,
     int lanes,
     int replicasMax,
-    List<Integer> laneMillis) {
+    List<Integer> laneMillis,
+    NodeTiering tiering) {
 
   /**
    * The report that is assumed if the cluster version has no reports. It has room for everything.
@@ -115,7 +118,23 @@ public record LoadReport(
       long diskTotal,
       boolean unfitToLead,
       List<Group> groups) {
-    this(memoryUsed, memoryMax, evicts, diskFree, diskTotal, unfitToLead, groups, 0, 0, List.of());
+    this(
+        memoryUsed,
+        memoryMax,
+        evicts,
+        diskFree,
+        diskTotal,
+        unfitToLead,
+        groups,
+        0,
+        0,
+        List.of(),
+        NodeTiering.OFF);
+  }
+
+  /** The configured limit on the node's data, which unlike a capacity does not follow the data. */
+  long configuredMax() {
+    return tiering.isOn() ? tiering.dataMax() : memoryMax;
   }
 
   /** The quantiles of an amount that is given for each slot. */

@@ -8,7 +8,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How large each node is, and how its replicas are spread over its lanes. Replicas are shared by
- * memory, or by lanes among nodes of equal memory; leaders are shared by lanes.
+ * memory, or by lanes among nodes of equal memory; leaders are shared by lanes. A tiered node
+ * counts with its {@code tiering.data-max}, because replicas would follow every change of its
+ * capacity.
  *
  * <p>The balancers even out counts. A smaller node's count therefore starts with an offset, its
  * head start: the number of replicas or leaders that it should have fewer than the largest node.
@@ -39,7 +41,8 @@ final class NodeShares {
     for (int node = 0; node < nodes; node++) {
       LoadReport report = space.report(node);
       if (report != null && report.lanes() > 0 && layout.takes[node]) {
-        memory[node] = report.memoryMax() > 0 ? report.memoryMax() : Double.POSITIVE_INFINITY;
+        memory[node] =
+            report.configuredMax() > 0 ? report.configuredMax() : Double.POSITIVE_INFINITY;
         lanes[node] = report.lanes();
       }
     }

@@ -1,5 +1,6 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.GroupInfo.ReplicaInfo;
 import io.pontoon.common.topology.GroupInfo.Role;
@@ -281,8 +282,19 @@ final class NodeSpace {
    */
   private long diskNeeded(int node, LoadReport report, long bytes) {
     return 2 * (incoming[node] + bytes)
+        + coldReserve(report.tiering(), incoming[node] + bytes)
         + Math.max(largest[node], bytes)
         + Math.min(report.diskTotal() / 10, DISK_RESERVE_MAX);
+  }
+
+  /**
+   * The space by which a node's cold files can grow if all new data goes cold. They take up to
+   * twice their values, because a file is collected only when half of it is garbage.
+   */
+  private static long coldReserve(NodeTiering tiering, long newBytes) {
+    return tiering.isOn()
+        ? Math.max(0, 2 * tiering.coldBytes() - tiering.diskBytes()) + 2 * newBytes
+        : 0;
   }
 
   /** Counts a replica that this plan moves; -1 stands for no node. */
@@ -324,7 +336,9 @@ final class NodeSpace {
     return name
         + " would use "
         + (long) Math.ceil(100 * fill(node, bytes))
-        + "% of its memory.max; add a node or raise memory.max";
+        + (report.tiering().isOn()
+            ? "% of its capacity; add a node, or raise tiering.data-max and memory.max"
+            : "% of its memory.max; add a node or raise memory.max");
   }
 
   /**

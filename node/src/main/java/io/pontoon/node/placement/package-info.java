@@ -85,7 +85,8 @@
  *   <li>Memory, for balancing: 70%; up to the limit above if the receiver stays emptier than the
  *       sender was.
  *   <li>Disk: free space for twice the new data, the node's largest group, and a tenth of the disk
- *       (at most 1 GiB).
+ *       (at most 1 GiB). A tiered node also needs room for twice its cold values and the new data.
+ *   <li>On a tiered node, the capacity takes the place of {@code memory.max}.
  * </ul>
  *
  * <p>A slot larger than 1/256 of {@code memory.max} is counted with its reported size. All other

@@ -88,6 +88,7 @@ final class LoadReporter implements Supplier<LoadReport> {
         groups,
         loads.size(),
         replicasMax,
-        loads.stream().map(LaneLoad::busyMillis).toList());
+        loads.stream().map(LaneLoad::busyMillis).toList(),
+        lanes.tiering());
   }
 }

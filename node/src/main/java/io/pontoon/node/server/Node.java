@@ -1,6 +1,5 @@
 package io.pontoon.node.server;
 
-import java.util.function.UnaryOperator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.NetUtil;
 import io.pontoon.common.config.NodeConfig;
@@ -38,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,7 +154,9 @@ public final class Node implements AutoCloseable {
                 new Machine(
                     ProcessMemory.machineBytes(),
                     ProcessMemory.processId(),
-                    ProcessMemory::residentBytes)));
+                    config.get(NodeConfig.TIERING_DATA_MAX) > 0
+                        ? ProcessMemory::anonymousBytes
+                        : ProcessMemory::residentBytes)));
     NodeCore opened = null;
     try {
       ClusterMap stored = new NodeFiles(disk).map();

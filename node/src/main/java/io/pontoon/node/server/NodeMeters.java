@@ -6,6 +6,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.NodeProgress;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -65,6 +66,7 @@ final class NodeMeters {
     metrics.gauge(MetricName.NODE_UNFIT, () -> lanes.fitness().isUnfit() ? 1 : 0);
     progress(metrics, lanes::progress);
     archive(metrics, lanes);
+    tiering(metrics, lanes::tiering);
     metrics.gauge(MetricName.WAL_QUEUE, wal::waiting);
     metrics.gauge(MetricName.WAL_SEGMENTS, () -> wal.status().segments());
     metrics.gauge(MetricName.WAL_DISK_BYTES, () -> wal.status().bytes());
@@ -104,6 +106,21 @@ final class NodeMeters {
     metrics.gauge(MetricName.SEARCH_UNINDEXED_SLOTS, () -> usage.total().unindexedSlots());
     metrics.gauge(MetricName.SEARCH_PENDING_VECTORS, () -> usage.total().pendingVectors());
     return usage;
+  }
+
+  private static void tiering(Metrics metrics, Supplier<NodeTiering> now) {
+    metrics.gauge(MetricName.TIERING_DATA_MAX, () -> now.get().dataMax());
+    metrics.gauge(MetricName.TIERING_MEMORY_MAX, () -> now.get().memoryMax());
+    metrics.gauge(MetricName.TIERING_HOT, () -> now.get().hotBytes());
+    metrics.gauge(MetricName.TIERING_FIXED, () -> now.get().fixedBytes());
+    metrics.gauge(MetricName.TIERING_COLD_VALUES, () -> now.get().coldValues());
+    metrics.gauge(MetricName.TIERING_COLD, () -> now.get().coldBytes());
+    metrics.gauge(MetricName.TIERING_DISK, () -> now.get().diskBytes());
+    metrics.gauge(MetricName.TIERING_DISK_FULL, () -> now.get().fullDisks());
+    metrics.reading(MetricName.TIERING_READS, "", () -> now.get().reads());
+    metrics.reading(MetricName.TIERING_READ_BYTES, "", () -> now.get().readBytes());
+    metrics.reading(MetricName.TIERING_READ_TIME, "", () -> now.get().readMicros() / 1e6);
+    metrics.reading(MetricName.TIERING_WRITTEN, "", () -> now.get().writtenBytes());
   }
 
   private static void archive(Metrics metrics, Lanes lanes) {

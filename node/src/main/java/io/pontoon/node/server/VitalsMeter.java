@@ -35,12 +35,21 @@ final class VitalsMeter implements Lanes.Vitals {
   private static final Duration DISK_TREND = Duration.ofMinutes(30);
   private static final Duration ELECTION_WINDOW = Duration.ofMinutes(15);
 
+  /** The wait for cold values is averaged over longer than most snapshots, which read them all. */
+  private static final Duration COLD_WAIT_WINDOW = Duration.ofMinutes(5);
+
   /** Elections are expected for this long after a node has started. */
   private static final Duration RESTART = Duration.ofSeconds(30);
 
   private static final double HOT_SLOT_BUSY = 0.5;
 
-  private record Counters(Syncs syncs, long elections, long mismatches, long gaps, long diskFree) {}
+  private record Counters(
+      Syncs syncs,
+      long elections,
+      long mismatches,
+      long gaps,
+      long diskFree,
+      double coldReadSeconds) {}
 
   private final NodePorts ports;
   private final Metrics metrics;
@@ -51,6 +60,7 @@ final class VitalsMeter implements Lanes.Vitals {
   private final RouterReports routers = new RouterReports();
   private volatile long diskSize;
   private volatile long diskFree;
+  private volatile double coldWait;
   private volatile LongSupplier certificateExpiry = () -> 0;
   private volatile long routersExpectedUntil;
   private volatile long lastRestartAt;
@@ -73,6 +83,7 @@ final class VitalsMeter implements Lanes.Vitals {
     this.routersExpectedUntil = now;
     this.lastRestartAt = now;
     this.history = new SampleHistory<>(now, counters(), HOUR);
+    metrics.reading(MetricName.TIERING_WAIT, "", () -> coldWait);
   }
 
   void certificateExpiry(LongSupplier unixSeconds) {
@@ -94,7 +105,10 @@ final class VitalsMeter implements Lanes.Vitals {
     start();
     long now = ports.clock().monotonicNanos();
     measureDisk();
-    history.add(now, counters());
+    Counters counters = counters();
+    history.add(now, counters);
+    measureColdWait(
+        counters.coldReadSeconds - history.before(now, COLD_WAIT_WINDOW).coldReadSeconds);
     List<Member> all = members.get();
     if (hasRouter(all)) {
       routersExpectedUntil = now + Duration.ofDays(1).toNanos();
@@ -114,6 +128,12 @@ final class VitalsMeter implements Lanes.Vitals {
     diskSize = size == Long.MAX_VALUE ? 0 : size;
   }
 
+  /** Lanes without keys do not count, or they would hide a single group that waits for the disk. */
+  private void measureColdWait(double seconds) {
+    long used = lanes.all().stream().filter(lane -> lane.report().keys() > 0).count();
+    coldWait = Math.min(1, seconds / (COLD_WAIT_WINDOW.toSeconds() * Math.max(1, used)));
+  }
+
   private static boolean hasRouter(List<Member> members) {
     return members.stream()
         .anyMatch(each -> each.role() == Hello.Role.ROUTER && each.state() == Member.State.ALIVE);
@@ -125,7 +145,8 @@ final class VitalsMeter implements Lanes.Vitals {
         metrics.sum(MetricName.ELECTIONS),
         metrics.sum(MetricName.CHECKSUM_MISMATCHES),
         metrics.sum(MetricName.ARCHIVE_GAPS),
-        diskFree);
+        diskFree,
+        metrics.read(MetricName.TIERING_READ_TIME).getSum());
   }
 
   private long syncsFrom(int millis) {
@@ -167,7 +188,8 @@ final class VitalsMeter implements Lanes.Vitals {
             syncs.count() - before.count(),
             syncs.slow() - before.slow(),
             syncs.verySlow() - before.verySlow(),
-            fitness.syncMinMillis()));
+            fitness.syncMinMillis()),
+        (int) (100 * coldWait));
   }
 
   private NodeVitals.Raft raft(Counters counters, long now) {

@@ -9,6 +9,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.AdminRequest;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
@@ -157,7 +158,9 @@ final class GroupsOnDemandTest {
                 : new LoadReport.Group(group, size));
       }
       controller.onReport(
-          node, new LoadReport(bytes, memory, false, 0, 0, false, held, LANES, 1_000, laneMillis));
+          node,
+          new LoadReport(
+              bytes, memory, false, 0, 0, false, held, LANES, 1_000, laneMillis, NodeTiering.OFF));
     }
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.node.placement;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.ring.HashRing;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -47,6 +48,7 @@ final class ModelCluster implements Liveness, Load {
   final TreeMap<Integer, Long> memory = new TreeMap<>();
 
   final TreeMap<Integer, Long> diskFree = new TreeMap<>();
+  final TreeMap<Integer, NodeTiering> tiering = new TreeMap<>();
   final TreeSet<Integer> unreported = new TreeSet<>();
   final TreeSet<Integer> unfit = new TreeSet<>();
   boolean awaitsReports;
@@ -270,7 +272,8 @@ final class ModelCluster implements Liveness, Load {
         held,
         lanesOf.getOrDefault(node, lanes),
         replicasMax,
-        List.of());
+        List.of(),
+        tiering.getOrDefault(node, NodeTiering.OFF));
   }
 
   @Override

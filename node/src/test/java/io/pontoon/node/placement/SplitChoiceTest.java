@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.meta.MapChange;
@@ -137,7 +138,8 @@ final class SplitChoiceTest {
           its.groups(),
           its.lanes(),
           its.replicasMax(),
-          Arrays.stream(millis).map(each -> Math.min(1000, each)).boxed().toList());
+          Arrays.stream(millis).map(each -> Math.min(1000, each)).boxed().toList(),
+          NodeTiering.OFF);
     }
 
     @Override

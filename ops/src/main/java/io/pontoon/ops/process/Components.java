@@ -16,6 +16,7 @@ import io.pontoon.common.metrics.JmxExport;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.MetricsServer;
+import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.metrics.ProcessMeters;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
@@ -428,6 +429,9 @@ public final class Components {
     Metrics own =
         new Metrics(MetricName.Of.PROCESS, process).ofCluster(sources.getFirst().cluster());
     ProcessMeters.measure(own, Member.About.ownVersion());
+    if (sources.stream().anyMatch(source -> source.sum(MetricName.TIERING_DATA_MAX) > 0)) {
+      own.gauge(MetricName.RESIDENT_BYTES, ProcessMemory::anonymousBytes);
+    }
     tls.measure(own);
     sources.add(own);
     return new RunningMetrics(

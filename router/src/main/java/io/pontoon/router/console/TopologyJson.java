@@ -6,6 +6,7 @@ import io.pontoon.common.membership.Member;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.SlotMove;
@@ -61,6 +62,13 @@ final class TopologyJson {
   private static void addResources(NodeStatus status, JsonObject node) {
     node.addProperty("memoryUsed", status.data().usedBytes());
     node.addProperty("memoryLimit", status.data().maxBytes());
+    NodeTiering tiering = status.data().memory().tiering();
+    if (tiering.isOn()) {
+      node.addProperty("memoryMax", tiering.memoryMax());
+      node.addProperty("hotBytes", tiering.hotBytes());
+      node.addProperty("coldBytes", tiering.coldBytes());
+      node.addProperty("takesColdValues", tiering.fullDisks() == 0);
+    }
     NodeVitals vitals = status.vitals();
     if (vitals.isKnown()) {
       node.addProperty("version", vitals.version());

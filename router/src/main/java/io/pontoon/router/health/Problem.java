@@ -27,6 +27,7 @@ public enum Problem {
   WRITES_UNKNOWN("WritesUnknown"),
   FAILURES("Failures"),
   CLIENTS_REFUSED("ClientsRefused"),
+  COLD_READS_SLOW("ColdReadsSlow"),
   HOT_SLOT("HotSlot"),
   CROSS_GROUP_COMMANDS("CrossGroupCommands"),
   SLOW("Slow"),

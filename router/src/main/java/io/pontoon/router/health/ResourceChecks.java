@@ -7,6 +7,7 @@ import static io.pontoon.router.health.Phrases.mebibytes;
 
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.protocol.NodeVitals.Syncs;
 import io.pontoon.common.protocol.ReplicaStatus;
@@ -42,12 +43,26 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
             });
     checkDiskSpace(findings);
     checkSyncs(findings);
+    findings.add(
+        Problem.COLD_READS_SLOW,
+        WARNING,
+        facts.nodesWith(node -> node.disk().coldWaitPercent() > 100 * Thresholds.COLD_WAIT),
+        "the lanes of {} mostly wait for cold values; add memory or nodes, or use a faster disk");
     checkPlacement(findings);
   }
 
   private static double memoryUsed(NodeStatus node) {
     NodeData data = node.data();
-    return data.maxBytes() == 0 ? 0 : (double) data.usedBytes() / data.maxBytes();
+    double ofLimit = data.maxBytes() == 0 ? 0 : (double) data.usedBytes() / data.maxBytes();
+    return Math.max(ofLimit, fixedPart(data.memory().tiering()));
+  }
+
+  /**
+   * The share of {@code memory.max} that cannot go cold. It warns earlier than a tiered node's
+   * capacity, which assumes that some of the future data can go cold.
+   */
+  private static double fixedPart(NodeTiering tiering) {
+    return tiering.isOn() ? (double) tiering.fixedBytes() / tiering.memoryMax() : 0;
   }
 
   private void checkMemoryLimit(NodeStatus node, Findings findings) {
@@ -61,28 +76,45 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
     if (!memory.full() && (memory.evictsAnyKey() || memoryUsed(node) <= Thresholds.MEMORY_HIGH)) {
       return;
     }
-    String state =
-        memory.shared()
-            ? "the data of all replicas takes %s, and maxmemory is %s"
+    String advice =
+        memory.shared() && fixedPart(node.data().memory().tiering()) <= Thresholds.MEMORY_HIGH
+            ? "the data of all replicas takes %s, and maxmemory is %s; delete keys or raise maxmemory"
                 .formatted(
                     mebibytes(facts.nodes().mapToLong(each -> each.data().usedBytes()).sum()),
                     mebibytes(maxmemory()))
-            : "node %s holds %s, and its memory.max is %s"
-                .formatted(
-                    node.node(),
-                    mebibytes(node.data().usedBytes()),
-                    mebibytes(node.data().maxBytes()));
-    String remedy =
-        memory.shared()
-            ? "; delete keys or raise maxmemory"
-            : "; delete keys, raise memory.max or add a node";
+            : ownLimitAdvice(node);
     if (!memory.full()) {
-      findings.add(Problem.MEMORY_FULL, WARNING, "memory is nearly full: " + state + remedy);
+      findings.add(Problem.MEMORY_FULL, WARNING, "memory is nearly full: " + advice);
     } else if (leadsData(node)) {
-      findings.add(Problem.MEMORY_FULL, OUTAGE, "writes are refused with OOM: " + state + remedy);
+      findings.add(Problem.MEMORY_FULL, OUTAGE, "writes are refused with OOM: " + advice);
     } else {
-      findings.add(Problem.MEMORY_FULL, CRITICAL, "memory is full: " + state + remedy);
+      findings.add(Problem.MEMORY_FULL, CRITICAL, "memory is full: " + advice);
     }
+  }
+
+  /** Names the limit that a node is nearest to, and the remedy. */
+  private static String ownLimitAdvice(NodeStatus node) {
+    NodeData data = node.data();
+    NodeTiering tiering = data.memory().tiering();
+    String advice = "node %s holds %s, and its %s is %s; %s";
+    String raise = "delete keys, raise %s or add a node";
+    if (tiering.isOn() && fixedPart(tiering) * tiering.dataMax() > data.usedBytes()) {
+      return advice.formatted(
+          node.node(),
+          mebibytes(tiering.fixedBytes()) + " that cannot go cold",
+          "memory.max",
+          mebibytes(tiering.memoryMax()),
+          tiering.fullDisks() > 0
+              ? "its disk takes no more cold values, so free space there"
+              : raise.formatted("memory.max"));
+    }
+    String setting = tiering.isOn() ? "tiering.data-max" : "memory.max";
+    return advice.formatted(
+        node.node(),
+        mebibytes(data.usedBytes()),
+        setting,
+        mebibytes(tiering.isOn() ? tiering.dataMax() : data.maxBytes()),
+        raise.formatted(setting));
   }
 
   private long maxmemory() {
@@ -99,7 +131,7 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
   private static void checkFragmentation(NodeStatus node, Findings findings) {
     NodeData data = node.data();
     long slack = data.memory().slackBytes();
-    if (slack > SLACK_PART * data.usedBytes() + SLACK_BYTES) {
+    if (slack > SLACK_PART * data.hotBytes() + SLACK_BYTES) {
       findings.add(
           Problem.MEMORY_FRAGMENTED,
           WARNING,
@@ -107,7 +139,7 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
               .formatted(
                   node.node(),
                   mebibytes(slack),
-                  mebibytes(data.usedBytes()),
+                  mebibytes(data.hotBytes()),
                   data.memory().compacting()
                       ? "it is compacting its memory, and MEMORY PURGE speeds that up"
                       : "run MEMORY PURGE"));

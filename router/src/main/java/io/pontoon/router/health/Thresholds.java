@@ -14,6 +14,9 @@ public final class Thresholds {
   /** The fraction of its memory limit at which a node's usage counts as high. */
   public static final double MEMORY_HIGH = 0.85;
 
+  /** The fraction of their time that a node's lanes may wait for cold values. */
+  public static final double COLD_WAIT = 0.5;
+
   /**
    * Thresholds for failed, indeterminate and cross-group commands, as fractions of all commands.
    */

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Effects.Counts;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.router.cluster.ClusterStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -148,6 +149,13 @@ public final class Statistics {
     totals.put("total_active_defrag_time", nodes.memory().compactionMillis());
     totals.put("keyspace_hits", nodes.hits());
     totals.put("keyspace_misses", nodes.misses());
+    NodeTiering tiering = nodes.memory().tiering();
+    if (tiering.isOn()) {
+      totals.put("tiering_reads", tiering.reads());
+      totals.put("tiering_read_bytes", tiering.readBytes());
+      totals.put("tiering_read_usec", tiering.readMicros());
+      totals.put("tiering_written_bytes", tiering.writtenBytes());
+    }
     return totals;
   }
 

@@ -231,6 +231,13 @@ final class Alerts {
         10,
         Condition.of(free, "< " + Thresholds.DISK_LOW).or(new Condition(filling, List.of(ahead))),
         "The disk of " + OF_NODE + " is nearly full, or will be full within 4 hours.");
+    warning(
+        "ColdReadsSlow",
+        15,
+        Condition.of(max(NODE, Q.gauge(MetricName.TIERING_WAIT)), "> " + Thresholds.COLD_WAIT),
+        "The lanes of "
+            + OF_NODE
+            + " wait for cold values {{ $value | humanizePercentage }} of the time.");
   }
 
   private void machines() {
@@ -245,7 +252,11 @@ final class Alerts {
         Condition.of(health.memoryUsed(), "> " + Thresholds.MEMORY_HIGH),
         "Data on " + OF_NODE + " uses {{ $value | humanizePercentage }} of the memory limit.");
     String slack = max(NODE, Q.gauge(MetricName.MEMORY_SLACK));
-    String data = max(NODE, Q.gauge(MetricName.DATA_BYTES));
+    String data =
+        "(%s > 0 or %s)"
+            .formatted(
+                max(NODE, Q.gauge(MetricName.TIERING_HOT)),
+                max(NODE, Q.gauge(MetricName.DATA_BYTES)));
     warning(
         "MemoryFragmented",
         10,

@@ -322,8 +322,8 @@ final class Dashboards {
               graph(
                       "Data memory",
                       Unit.BYTES,
-                      "Memory used by keys and values, and the limit above which writes are"
-                          + " rejected (0: none).")
+                      "Memory used by keys and values, including cold ones, and the limit above"
+                          + " which writes are rejected (0: none).")
                   .with(Q.gauge(MetricName.DATA_BYTES), NODE_NAME)
                   .with(Q.gauge(MetricName.MEMORY_LIMIT), NODE_NAME + " limit"),
               graph(
@@ -356,7 +356,38 @@ final class Dashboards {
                           Q.gauge(MetricName.GROUP_DATA_BYTES, "group!=\"0\"")),
                       SITE + " group {{group}}"),
               graph("Sessions", Unit.COUNT, "Router sessions kept to deduplicate retried commands.")
-                  .with(Q.gauge(MetricName.SESSIONS), NODE_NAME)),
+                  .with(Q.gauge(MetricName.SESSIONS), NODE_NAME),
+              graph(
+                      "Tiering: memory",
+                      Unit.BYTES,
+                      "Hot data stays a little below memory.max. Writes are rejected when the data"
+                          + " that cannot go cold reaches it.")
+                  .with(Q.gauge(MetricName.TIERING_HOT), NODE_NAME + " hot")
+                  .with(Q.gauge(MetricName.TIERING_FIXED), NODE_NAME + " cannot go cold")
+                  .with(Q.gauge(MetricName.TIERING_MEMORY_MAX), NODE_NAME + " memory.max")
+                  .wide(6),
+              graph(
+                      "Tiering: disk",
+                      Unit.BYTES,
+                      "Cold values, and their files, which include garbage.")
+                  .with(Q.gauge(MetricName.TIERING_COLD), NODE_NAME + " values")
+                  .with(Q.gauge(MetricName.TIERING_DISK), NODE_NAME + " files")
+                  .wide(6),
+              graph(
+                      "Tiering: traffic",
+                      Unit.BYTES_PER_SECOND,
+                      "Reads include those of snapshots, and those that the page cache serves.")
+                  .with(rates(NODE, MetricName.TIERING_READ_BYTES), NODE_NAME + " read")
+                  .with(rates(NODE, MetricName.TIERING_WRITTEN), NODE_NAME + " written")
+                  .wide(6),
+              graph(
+                      "Tiering: wait for reads",
+                      Unit.SHARE,
+                      "Share of the last five minutes that lanes have waited for cold values. All"
+                          + " their commands wait too.")
+                  .with(Q.gauge(MetricName.TIERING_WAIT), NODE_NAME)
+                  .scaled(Scale.of(GREEN).from(Thresholds.COLD_WAIT, ORANGE))
+                  .wide(6)),
           List.of());
 
   private static final Dashboard CHANGE =

@@ -153,14 +153,18 @@ record Health(PromQl q, String history) {
   }
 
   /**
-   * For each node, the share of its memory limit that the data uses. Nodes without a limit have no
+   * For each node, the share of its memory limit that the data uses. On a tiered node it is at
+   * least the share of {@code memory.max} that cannot go cold. Nodes without a limit have no
    * result.
    */
   String memoryUsed() {
-    return max(NODE, q.gauge(MetricName.DATA_BYTES))
-        + " / ("
-        + max(NODE, q.gauge(MetricName.MEMORY_LIMIT))
-        + " > 0)";
+    String ofLimit = share(MetricName.DATA_BYTES, MetricName.MEMORY_LIMIT);
+    String fixed = share(MetricName.TIERING_FIXED, MetricName.TIERING_MEMORY_MAX);
+    return "(" + fixed + " > " + ofLimit + " or " + ofLimit + ")";
+  }
+
+  private String share(MetricName part, MetricName whole) {
+    return max(NODE, q.gauge(part)) + " / (" + max(NODE, q.gauge(whole)) + " > 0)";
   }
 
   String commands(String window) {

@@ -7,6 +7,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.protocol.archive.ArchiveReport;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.lane.capacity.ResidentMemory;
@@ -72,6 +73,9 @@ abstract class AlertConditions extends Scenario {
           new Row("MemoryFull critical", AlertConditions::limited, it -> it.fill("", 20)),
           new Row("MemoryFull warning", AlertConditions::limited, it -> it.fill("", 14)),
           new Row("MemoryFragmented warning", AlertConditions::leaveHoles),
+          new Row("MemoryFull critical", AlertConditions::tiered, it -> it.fill("", 20)),
+          new Row("MemoryFull warning", AlertConditions::tiered, it -> it.fill("", 14)),
+          new Row("ColdReadsSlow warning", AlertConditions::tiered, AlertConditions::waitForReads),
           new Row("GroupOversized warning", AlertConditions::limited, it -> it.fill("{one}", 6)),
           new Row("Clock warning", it -> it.node(3).rate(0.5)),
           new Row("ReplicaBehind warning", AlertConditions::stallFollower),
@@ -100,6 +104,12 @@ abstract class AlertConditions extends Scenario {
 
   private static NodeConfig limited(NodeConfig config) {
     return config.with(NodeConfig.MEMORY_MAX, 16L << 20);
+  }
+
+  static NodeConfig tiered(NodeConfig config) {
+    return config
+        .with(NodeConfig.MEMORY_MAX, 4L << 20)
+        .with(NodeConfig.TIERING_DATA_MAX, 16L << 20);
   }
 
   SimNode node(int id) {
@@ -219,6 +229,11 @@ abstract class AlertConditions extends Scenario {
   private void leaveHoles() {
     ResidentMemory resident = node(3).core().lanes().of(1).parts().memory().resident();
     resident.replace(ResidentMemory.Use.NONE, new ResidentMemory.Use(0, 200 << 20, 0, 0));
+  }
+
+  /** Replaces a node's measured read time, because a simulated read takes no time. */
+  private void waitForReads() {
+    node(3).core().metrics().reading(MetricName.TIERING_READ_TIME, "", () -> 3_600);
   }
 
   private void stallFollower() {

@@ -40,7 +40,7 @@ final class InfoFieldsTest extends AlertConditions {
     Map<String, String> constants = listed(page.substring(split));
     constants.values().removeIf(value -> value == null);
 
-    start(1);
+    start(1, 3, AlertConditions::tiered);
     callAt(router(2), "SET k v EX 100; GET k; INCR k; ARCHIVE START");
     kill(3);
     pass(3 * SECOND);
@@ -55,6 +55,7 @@ final class InfoFieldsTest extends AlertConditions {
         .forEach(field -> fields.put(field.group(1), field.group(2)));
     assertTrue(fields.containsKey("db0") && fields.containsKey("keys.count"), fields::toString);
 
+    assertTrue(fields.containsKey("tiering_reads"), fields::toString);
     Set<String> unlisted = new TreeSet<>();
     fields.forEach(
         (name, value) -> {

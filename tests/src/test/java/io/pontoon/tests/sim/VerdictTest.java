@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.config.NodeConfig;
@@ -83,6 +84,25 @@ final class VerdictTest extends AlertConditions {
     pass(45 * SECOND);
     assertEquals(0, metrics().get(""));
     assertEquals("All nodes have room for more data.", text("MEMORY DOCTOR"));
+  }
+
+  @Test
+  void aTieredNodeIsHealthyBeyondItsMemoryAndShowsWhereItsDataIs() {
+    startHealthy(new Row("", _ -> {}));
+    node(3).restartWith(AlertConditions::tiered);
+    pass(5 * SECOND);
+    fill("", 10);
+    pass(45 * SECOND);
+    assertEquals("All nodes have room for more data.", text("MEMORY DOCTOR"));
+    JsonArray nodes = consoleState().getAsJsonArray("nodes");
+    assertFalse(nodes.get(0).getAsJsonObject().has("coldBytes"));
+    JsonObject shown = nodes.get(2).getAsJsonObject();
+    long cold = shown.get("coldBytes").getAsLong();
+    assertTrue(cold > 5 << 20 && shown.get("hotBytes").getAsLong() < 4 << 20, shown::toString);
+    assertEquals(cold, node(3).core().metrics().sum(MetricName.TIERING_COLD));
+    assertEquals(0, node(1).core().metrics().sum(MetricName.TIERING_COLD));
+    String info = text("INFO memory");
+    assertTrue(info.contains("tiering_nodes:1\r") && info.contains("cold_bytes:" + cold), info);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeMemory;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.protocol.RouterVitals;
@@ -160,18 +161,19 @@ public final class Lanes {
     long oldest = now;
     List<ReplicaStatus> replicas = new ArrayList<>();
     MemoryLimit memory = array[0].parts().memory();
+    long used = memory.usedBytes();
     NodeData data =
         new NodeData(
             0,
             0,
             0,
             0,
-            memory.usedBytes(),
+            used,
             memory.max(),
             startedMicros,
             machine.bytes(),
             0,
-            residentMemory());
+            residentMemory(TierStatus.of(memory.tier(), used)));
     for (Lane lane : array) {
       LaneReport report = lane.report();
       replicas.addAll(report.replicas());
@@ -191,7 +193,7 @@ public final class Lanes {
         .with(archive());
   }
 
-  private NodeMemory residentMemory() {
+  private NodeMemory residentMemory(NodeTiering tiering) {
     ResidentMemory resident = array[0].parts().memory().resident();
     return new NodeMemory(
         machine.process(),
@@ -199,7 +201,14 @@ public final class Lanes {
         resident.slackBytes(),
         resident.isCompacting(),
         resident.movedCells(),
-        resident.compactionNanos() / 1_000_000);
+        resident.compactionNanos() / 1_000_000,
+        tiering);
+  }
+
+  /** The state of this node's tiering. Any thread. */
+  public NodeTiering tiering() {
+    MemoryLimit memory = array[0].parts().memory();
+    return TierStatus.of(memory.tier(), memory.usedBytes());
   }
 
   /** Compacts the memory of all lanes soon. Any thread. */

@@ -4,6 +4,7 @@ import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
@@ -310,14 +311,29 @@ final class InfoReply {
           "used_memory_dataset_perc",
           decimal(100.0 * report.datasetBytes / Math.max(1, used)) + "%");
     }
-    line(to, "allocator_allocated", used);
+    line(to, "allocator_allocated", report.hotBytes);
     line(to, "allocator_active", report.storeBytes);
     line(to, "allocator_resident", report.storeBytes);
-    excess(to, "allocator_frag", report.storeBytes, used);
+    excess(to, "allocator_frag", report.storeBytes, report.hotBytes);
     excess(to, "rss_overhead", report.processBytes, report.storeBytes);
-    excess(to, "mem_fragmentation", report.processBytes, used);
+    excess(to, "mem_fragmentation", report.processBytes, report.hotBytes);
     line(to, "active_defrag_running", report.isCompacting ? 1 : 0);
     size(to, "total_system_memory", report.systemBytes);
+    if (report.tiering.isOn()) {
+      tiering(to, report.tiering);
+    }
+  }
+
+  private static void tiering(StringBuilder to, NodeTiering tiering) {
+    line(to, "tiering_nodes", tiering.nodes());
+    line(to, "tiering_data_max", tiering.dataMax());
+    line(to, "tiering_memory_max", tiering.memoryMax());
+    line(to, "tiering_hot_bytes", tiering.hotBytes());
+    line(to, "tiering_fixed_bytes", tiering.fixedBytes());
+    line(to, "tiering_cold_values", tiering.coldValues());
+    line(to, "tiering_cold_bytes", tiering.coldBytes());
+    line(to, "tiering_disk_bytes", tiering.diskBytes());
+    line(to, "tiering_full_disks", tiering.fullDisks());
   }
 
   /** Two lines that compare one figure with another, as a ratio and as a difference. */

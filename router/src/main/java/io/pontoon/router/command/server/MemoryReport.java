@@ -4,6 +4,7 @@ import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeMemory;
+import io.pontoon.common.protocol.NodeTiering;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterStatus;
@@ -34,6 +35,12 @@ final class MemoryReport {
 
   /** Of all nodes; one that is silent counts with what it has last reported. */
   final long usedBytes;
+
+  /** The part of {@link #usedBytes} that is in memory, to which resident memory is compared. */
+  final long hotBytes;
+
+  /** The sums over the tiered nodes. */
+  final NodeTiering tiering;
 
   /** What the nodes' stores and search indexes keep resident, with their holes. */
   final long storeBytes;
@@ -74,19 +81,18 @@ final class MemoryReport {
         NodeMemory memory = its.memory();
         byProcess.merge(
             new Process(answer.node().host(), memory.process()), memory.processBytes(), Math::max);
-        unmeasured += memory.processBytes() == 0 ? its.usedBytes() + memory.slackBytes() : 0;
+        unmeasured += memory.processBytes() == 0 ? its.hotBytes() + memory.slackBytes() : 0;
       }
     }
     isMeasured = !byHost.isEmpty();
     usedBytes = sum.usedBytes();
-    storeBytes = usedBytes + sum.memory().slackBytes();
+    hotBytes = sum.hotBytes();
+    tiering = sum.memory().tiering();
+    storeBytes = hotBytes + sum.memory().slackBytes();
     processBytes = unmeasured + byProcess.values().stream().mapToLong(Long::longValue).sum();
     isCompacting = sum.memory().compacting();
     peakBytes = facts.statistics().peakBytes(usedBytes);
-    long bounds =
-        byHost.values().stream()
-            .mapToLong(host -> Math.min(host.maxBytes(), machineBytes(host)))
-            .sum();
+    long bounds = byHost.values().stream().mapToLong(MemoryReport::maxBytes).sum();
     maxBytes = bounded ? bounds : 0;
     systemBytes = byHost.values().stream().mapToLong(MemoryReport::machineBytes).sum();
     List<GroupView> groups = GroupView.of(cluster);
@@ -109,7 +115,12 @@ final class MemoryReport {
    */
   private static long machineBytes(NodeData ofHost) {
     long told = ofHost.machineBytes() > 0 ? ofHost.machineBytes() : ProcessMemory.machineBytes();
-    return Math.max(told, ofHost.usedBytes());
+    return Math.max(told, ofHost.hotBytes());
+  }
+
+  /** A machine's memory does not limit the data that its tiered nodes may keep on disk. */
+  private static long maxBytes(NodeData ofHost) {
+    return Math.min(ofHost.maxBytes(), machineBytes(ofHost) + ofHost.memory().tiering().dataMax());
   }
 
   private static double part(long of, long whole) {
@@ -147,17 +158,17 @@ final class MemoryReport {
     number(to, "dataset.bytes", datasetBytes);
     fraction(to, "dataset.percentage", 100 * part(datasetBytes, used));
     fraction(to, "peak.percentage", peakBytes == 0 ? 100 : 100 * part(used, peakBytes));
-    number(to, "allocator.allocated", used);
+    number(to, "allocator.allocated", hotBytes);
     number(to, "allocator.active", storeBytes);
     number(to, "allocator.resident", storeBytes);
-    fraction(to, "allocator-fragmentation.ratio", ratio(storeBytes, used));
-    number(to, "allocator-fragmentation.bytes", storeBytes - used);
+    fraction(to, "allocator-fragmentation.ratio", ratio(storeBytes, hotBytes));
+    number(to, "allocator-fragmentation.bytes", storeBytes - hotBytes);
     fraction(to, "allocator-rss.ratio", 1);
     number(to, "allocator-rss.bytes", 0);
     fraction(to, "rss-overhead.ratio", ratio(processBytes, storeBytes));
     number(to, "rss-overhead.bytes", processBytes - storeBytes);
-    fraction(to, "fragmentation", ratio(processBytes, used));
-    number(to, "fragmentation.bytes", processBytes - used);
+    fraction(to, "fragmentation", ratio(processBytes, hotBytes));
+    number(to, "fragmentation.bytes", processBytes - hotBytes);
   }
 
   private static void number(RespWriter to, String name, long value) {
@@ -183,7 +194,15 @@ final class MemoryReport {
       text.append(":used=").append(its.usedBytes());
       text.append(",max=").append(its.maxBytes());
       text.append(",slack=").append(its.memory().slackBytes());
-      text.append(",rss=").append(its.memory().processBytes()).append("\r\n");
+      text.append(",rss=").append(its.memory().processBytes());
+      NodeTiering tier = its.memory().tiering();
+      if (tier.isOn()) {
+        text.append(",hot=").append(tier.hotBytes());
+        text.append(",fixed=").append(tier.fixedBytes());
+        text.append(",cold=").append(tier.coldBytes());
+        text.append(",disk=").append(tier.diskBytes());
+      }
+      text.append("\r\n");
     }
     return text.toString();
   }

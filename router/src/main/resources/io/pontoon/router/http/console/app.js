@@ -25,7 +25,17 @@ function resourceCells({ memoryUsed, memoryLimit, diskFree, diskSize, syncMillis
   ];
 }
 
+const hasTiering = (nodes) => nodes.some((node) => node.coldBytes !== undefined);
+
+// Builds the table cells that show where a node keeps its data, in a cluster with tiered nodes.
+function tieringCells({ memoryUsed, memoryMax, hotBytes, coldBytes, takesColdValues }) {
+  if (memoryUsed === undefined) return [styled("muted", "missing"), styled("muted", "missing")];
+  if (coldBytes === undefined) return [size(memoryUsed), "off"];
+  return [`${size(hotBytes)} of ${size(memoryMax)}`, takesColdValues ? size(coldBytes) : styled("degraded", `${size(coldBytes)}, disk full`)];
+}
+
 function drawNodes({ nodes, groups }) {
+  const tiered = hasTiering(nodes);
   const rows = nodes.map((node) => {
     const replicas = groups.flatMap((group) => group.replicas.filter((replica) => replica.node === node.id));
     const lags = replicas.map((replica) => replica.lag).filter((lag) => lag !== undefined);
@@ -40,10 +50,11 @@ function drawNodes({ nodes, groups }) {
       replicas.length,
       groups.filter((group) => group.leader === node.id).length,
       lags.length ? whole(Math.max(...lags)) : "–",
-      ...resourceCells(node),
+      ...resourceCells(node).toSpliced(2, 0, ...(tiered ? tieringCells(node) : [])),
     ];
   });
-  drawTable("nodes", ["Node", "State", "Address", "Zone", "Replicas", "Leads", "Lag (entries)", "Memory", "Limit", "Disk free", "WAL sync", "Version"], rows);
+  const memory = tiered ? ["Data", "Limit", "In memory", "Cold"] : ["Memory", "Limit"];
+  drawTable("nodes", ["Node", "State", "Address", "Zone", "Replicas", "Leads", "Lag (entries)", ...memory, "Disk free", "WAL sync", "Version"], rows);
 }
 
 function groupRow(group, moves) {
@@ -63,11 +74,11 @@ function groupRow(group, moves) {
   ];
 }
 
-function drawGroups({ groups, moves }) {
+function drawGroups({ nodes, groups, moves }) {
   const harm = (group) => (group.leader ? 0 : 100) + group.replicas.filter((replica) => replica.lag === undefined).length;
   const shown = groups.toSorted((a, b) => harm(b) - harm(a)).slice(0, GROUPS_SHOWN_MAX);
   byId("groups-note").textContent = shown.length < groups.length ? `${shown.length} of ${groups.length}, worst first` : "";
-  drawTable("groups", ["Group", "Leader", "Followers (lag)", "Slots", "Moving", "Keys", "Memory"], shown.map((group) => groupRow(group, moves)));
+  drawTable("groups", ["Group", "Leader", "Followers (lag)", "Slots", "Moving", "Keys", hasTiering(nodes) ? "Data" : "Memory"], shown.map((group) => groupRow(group, moves)));
 }
 
 // Draws an arc in two halves, because an arc whose ends coincide is not drawn.

@@ -20,6 +20,7 @@ clusterDomain: cluster.local
 extraManifests: []
 
 # Settings of nodes and routers by name, for example {wal.fsync: everysec}. A change restarts the pods one at a time.
+# {tiering.data-max: 7Gi} keeps idle values on disk: see "Memory" in the README for the memory limit and volume that it needs.
 config: {}
 
 # Start values of CONFIG options, for example {maxmemory-policy: allkeys-lru}. A change restarts only the routers.

@@ -24,6 +24,13 @@ class SampleConfigurationsTest {
   }
 
   @Test
+  void tieringHoldsTenTimesTheMemory() throws StartupException {
+    NodeConfig config = read("tiering.yaml");
+    assertEquals(50L << 30, config.get(NodeConfig.TIERING_DATA_MAX));
+    assertEquals(5L << 30, config.get(NodeConfig.MEMORY_MAX));
+  }
+
+  @Test
   void speedDoesNotWaitForTheDisk() throws StartupException {
     NodeConfig config = read("speed.yaml");
     assertEquals(FsyncPolicy.OS, config.get(NodeConfig.WAL_FSYNC));

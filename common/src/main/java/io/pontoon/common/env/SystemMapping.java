@@ -7,7 +7,9 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
-/** A mapping by the operating system. Outside Linux it gives no advice, so reads are page faults. */
+/**
+ * A mapping by the operating system. Outside Linux it gives no advice, so reads are page faults.
+ */
 @NullMarked
 final class SystemMapping implements FileMapping {
   private static final int MADV_RANDOM = 1;

@@ -1,9 +1,9 @@
 package io.pontoon.node.fault;
 
-import io.pontoon.common.env.FileMapping;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
+import io.pontoon.common.env.FileMapping;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

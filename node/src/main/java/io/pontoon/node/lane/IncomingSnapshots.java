@@ -1,6 +1,5 @@
 package io.pontoon.node.lane;
 
-import io.pontoon.node.store.Tiering;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.lane.wire.SnapshotChunk.Reply.State;
@@ -10,6 +9,7 @@ import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotReceiver;
+import io.pontoon.node.store.Tiering;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -343,7 +343,8 @@ final class IncomingSnapshots {
     stream.loadedBytes = stream.loadedBytes + loaded;
     stream.usedBytes = machine.usedBytes();
     if (!parts.snapshotMemory().raise(stream.id.group(), stream.usedBytes - stream.replacedBytes)
- || (machine.tiering() != null && parts.snapshotMemory().exceedsMemory(stream.replacedFixedBytes))) {
+        || (machine.tiering() != null
+            && parts.snapshotMemory().exceedsMemory(stream.replacedFixedBytes))) {
       stream.overflowed = true;
       throw new IOException("it does not fit memory.max; raise that, or add a node");
     }

@@ -1,7 +1,5 @@
 package io.pontoon.node.lane;
 
-import io.pontoon.node.store.memory.ColdReadError;
-import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerPauses;
@@ -17,6 +15,7 @@ import io.pontoon.node.lane.replicas.FollowerBacklogs;
 import io.pontoon.node.lane.replicas.LaneBuffers;
 import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.lane.wire.ReplyOutbox;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
@@ -39,6 +38,7 @@ import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
+import io.pontoon.node.store.memory.ColdReadError;
 import io.pontoon.node.transaction.Inquiry;
 import java.util.BitSet;
 import java.util.function.Consumer;
@@ -730,7 +730,9 @@ public final class Lane implements ReplicaHost {
 
   @Override
   public boolean awaitsMemory() {
-    return laneTicker.memory().awaitsEviction() || compaction.holdsWriters() || (sweep != null && sweep.holdsWriters());
+    return laneTicker.memory().awaitsEviction()
+        || compaction.holdsWriters()
+        || (sweep != null && sweep.holdsWriters());
   }
 
   @Override

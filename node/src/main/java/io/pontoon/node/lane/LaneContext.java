@@ -1,6 +1,5 @@
 package io.pontoon.node.lane;
 
-import io.pontoon.node.store.memory.ColdReadError;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.env.Clock;
 import io.pontoon.node.lane.capacity.BufferBudget;
@@ -16,6 +15,7 @@ import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.lane.wire.TransferLimit;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.memory.ColdReadError;
 import io.pontoon.node.wal.Wal;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

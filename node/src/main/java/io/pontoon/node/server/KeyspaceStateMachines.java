@@ -1,6 +1,5 @@
 package io.pontoon.node.server;
 
-import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.protocol.archive.ReplaySettings;
@@ -9,6 +8,7 @@ import io.pontoon.node.command.Limits;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.cold.ColdTier;
 
 /**
  * Makes the empty states of data groups. A node's settings reach them only as {@link

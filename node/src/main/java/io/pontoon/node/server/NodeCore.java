@@ -1,9 +1,5 @@
 package io.pontoon.node.server;
 
-import java.util.function.UnaryOperator;
-import io.pontoon.node.store.memory.ColdReadError;
-import io.pontoon.node.lane.tier.TierLimits;
-import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.FileFailure;
@@ -38,6 +34,8 @@ import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.LaneMeters;
 import io.pontoon.node.lane.replicas.ProgressBoard;
 import io.pontoon.node.lane.replicas.Quarantine;
+import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.lane.wire.LeaderBroadcast;
 import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
@@ -55,6 +53,7 @@ import io.pontoon.node.server.directory.Seeds;
 import io.pontoon.node.server.thread.TickSchedule;
 import io.pontoon.node.snapshot.SnapshotDamagedException;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.memory.ColdReadError;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalDamagedException;
 import java.io.IOException;
@@ -66,6 +65,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -421,7 +421,8 @@ public final class NodeCore {
             id(),
             config.get(NodeConfig.MEMORY_MAX),
             config.get(NodeConfig.MEMORY_POLICY),
-            config.get(NodeConfig.MEMORY_SAMPLES), tier);
+            config.get(NodeConfig.MEMORY_SAMPLES),
+            tier);
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
     NodeMeters.gauges(metrics, memory.resident());
     BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
@@ -431,8 +432,7 @@ public final class NodeCore {
     long memoryMax = config.get(NodeConfig.MEMORY_MAX);
     SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes, tier);
     NodeFitness fitness =
-        new NodeFitness(
-            diskSpace, syncTimes, memory, ports.clock()::monotonicNanos, warmUp());
+        new NodeFitness(diskSpace, syncTimes, memory, ports.clock()::monotonicNanos, warmUp());
     ProgressBoard progress = new ProgressBoard(id());
     List<Lane> made = new ArrayList<>();
     for (Scheduler loop : ports.loops()) {

@@ -1,10 +1,5 @@
 package io.pontoon.node.server;
 
-import java.util.function.UnaryOperator;
-import java.util.function.Consumer;
-import io.pontoon.node.lane.tier.TierLimits;
-import io.pontoon.node.lane.tier.NodeTier;
-import io.pontoon.node.lane.tier.ColdDirectory;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
@@ -19,6 +14,9 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.lane.capacity.DiskSpace;
+import io.pontoon.node.lane.tier.ColdDirectory;
+import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.placement.PlacementLimits;
 import io.pontoon.node.placement.PlacementOptions;
 import io.pontoon.node.raft.RaftConfig;
@@ -32,6 +30,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** What the parts of a node are set to, from what its user set. */
 final class NodeSettings {

@@ -1,6 +1,5 @@
 package io.pontoon.node.server;
 
-import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.topology.ClusterMap;
@@ -19,6 +18,7 @@ import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalGroup;
 import io.pontoon.node.wal.WalReplay;

@@ -1,20 +1,20 @@
 package io.pontoon.node.store;
 
-import java.util.TreeMap;
-import java.util.Map;
-import io.pontoon.node.store.index.Stub;
-import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseSizes;
 import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /** Recounts all entries of a keyspace, and compares the result with its counters and indexes. */
@@ -85,7 +85,7 @@ public final class BookkeepingCheck {
         part == (type.isKey() ? slot : Pages.part(slot))
             && index.find(part, index.hash(name, 0, name.length), name, 0, name.length) == entry
             && (Cell.isStub(cell) ? Stub.size(cell) : Cell.size(cell))
- <= keyspace.arena().capacity(entry);
+                <= keyspace.arena().capacity(entry);
     countCold(cell);
     if (type.isKey()) {
       keys[databases.of(cell)]++;

@@ -1,17 +1,17 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.index.Stub;
-import io.pontoon.node.store.cold.ColdValues;
 import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseSizes;
 import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.KeyObserver;
+import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.Traffic;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;

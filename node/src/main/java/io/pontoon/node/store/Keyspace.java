@@ -1,12 +1,11 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.index.Stub;
-import io.pontoon.node.store.cold.ColdTier;
 import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
@@ -17,6 +16,7 @@ import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.KeyObserver;
+import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.Traffic;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
@@ -134,7 +134,9 @@ public final class Keyspace implements AutoCloseable {
     return fresh;
   }
 
-  /** Lets idle values move to the tier's files. The keyspace must be empty; null changes nothing. */
+  /**
+   * Lets idle values move to the tier's files. The keyspace must be empty; null changes nothing.
+   */
   public void useTier(ColdTier shared) {
     if (shared != null) {
       assert index.size() == 0 && tier == null;

@@ -528,6 +528,10 @@ public final class Lists {
   private long removeInPage(long list, long index, long most) {
     descend(list, index);
     long removed = Math.min(most, pageElements - within);
+    if (removed == pageElements && within == 0) {
+      replaceInPage(0, 0, buffer.array(), 0, removed); // A cold page is dropped without a read.
+      return removed;
+    }
     long from = find(page, 0, within, pageElements);
     cutFromPage(from, find(page, 0, within + removed, pageElements), removed);
     return removed;

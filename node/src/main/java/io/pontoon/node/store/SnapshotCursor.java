@@ -1,7 +1,7 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.KeyIndex;

@@ -1,16 +1,16 @@
 package io.pontoon.node.store;
 
-import java.util.Set;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.ArrayList;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The durable form of a snapshot's blocks. A block is the version (1 byte), then records up to its

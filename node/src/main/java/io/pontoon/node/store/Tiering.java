@@ -16,8 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Tiering {
   /** Indexes read the heads of their types' values in the middle of a change. */
-  private static final int MOVABLE_TYPES =
-      ~(TypeIndexes.CODES | (1 << ValueType.LAZY_FREE.code));
+  private static final int MOVABLE_TYPES = ~(TypeIndexes.CODES | (1 << ValueType.LAZY_FREE.code));
 
   /**
    * A sweep visits at most one entry for so many bytes that it owes. If movable values are rarer
@@ -96,7 +95,9 @@ public final class Tiering {
     report();
   }
 
-  /** Whether {@link #loaded} wants to know of an entry of a snapshot with a value of this length. */
+  /**
+   * Whether {@link #loaded} wants to know of an entry of a snapshot with a value of this length.
+   */
   boolean wantsLoaded(int length) {
     return length >= tier.valueBytesMin() && tier.loadsCold();
   }

@@ -35,8 +35,7 @@ public final class TypeIndexes {
    * A bit mask of the codes of the indexed types, so that a write of another type costs only one
    * test.
    */
-  static final int CODES =
-      FACTORIES.keySet().stream().mapToInt(type -> 1 << type.code).sum();
+  static final int CODES = FACTORIES.keySet().stream().mapToInt(type -> 1 << type.code).sum();
 
   private final Map<ValueType, TypeIndex> byType = new EnumMap<>(ValueType.class);
   private final List<TypeIndex> all = new ArrayList<>(0);

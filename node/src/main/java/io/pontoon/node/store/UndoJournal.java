@@ -1,8 +1,8 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
+import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;

@@ -13,6 +13,7 @@ import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.KeyspaceChecks;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.transaction.Transactions;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,9 @@ public final class Store implements AutoCloseable {
   private static final Commands COMMANDS = new Commands(TABLE);
   private static final CommandReplies ABOUT_COMMANDS = new CommandReplies(TABLE);
 
+  /** The tier of new stores on the threads of {@link ColdSuitesTest}; elsewhere null. */
+  static final ThreadLocal<ColdTier> TIER = new ThreadLocal<>();
+
   public final Keyspace keyspace;
   public long now = 1_700_000_000_000L;
   long seed = 42;
@@ -42,6 +46,7 @@ public final class Store implements AutoCloseable {
 
   public Store(Limits limits) {
     this(limits, new Keyspace());
+    keyspace.useTier(TIER.get());
   }
 
   Store(Limits limits, Keyspace keyspace) {

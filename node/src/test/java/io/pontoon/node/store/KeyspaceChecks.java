@@ -13,6 +13,7 @@ public final class KeyspaceChecks {
   private KeyspaceChecks() {}
 
   public static void assertSound(Keyspace keyspace) {
+    keyspace.relieve(); // A test may have changed the keyspace outside any command.
     assertEquals(List.of(), KeyspaceCheck.run(keyspace), "the structural check");
   }
 

@@ -1,8 +1,8 @@
 package io.pontoon.tests.sim;
 
-import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.memory.KeyHash;

@@ -1,8 +1,8 @@
 package io.pontoon.common.env.sim;
 
-import io.pontoon.common.env.FileMapping;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
+import io.pontoon.common.env.FileMapping;
 import io.pontoon.common.env.Randomness;
 import java.io.IOException;
 import java.nio.ByteBuffer;

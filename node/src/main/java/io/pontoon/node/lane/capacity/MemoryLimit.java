@@ -1,11 +1,11 @@
 package io.pontoon.node.lane.capacity;
 
-import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.replica.machine.Eviction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -181,9 +181,7 @@ public final class MemoryLimit {
     uses.put(lane, use);
   }
 
-  /**
-   * Whether all data and copies, and so many more bytes, exceed a multiple of {@link #ownMax}.
-   */
+  /** Whether all data and copies, and so many more bytes, exceed a multiple of {@link #ownMax}. */
   public boolean exceeds(double multiple, long more) {
     long ownMax = ownMax();
     return ownMax > 0 && usedBytes() + more > multiple * ownMax;

@@ -32,16 +32,11 @@ public final class NodeFitness {
   private volatile boolean isCold;
 
   /**
-   * The node is unfit at its own memory limit. Reaching the node's share of {@code
-   * maxmemory} does not make it unfit, because {@code maxmemory} is meant to stop the writes of the
-   * whole cluster.
+   * The node is unfit at its own memory limit. Reaching the node's share of {@code maxmemory} does
+   * not make it unfit, because {@code maxmemory} is meant to stop the writes of the whole cluster.
    */
   public NodeFitness(
-      DiskSpace disk,
-      SyncTimes syncs,
-      MemoryLimit memory,
-      LongSupplier nanos,
-      WarmUp warmUp) {
+      DiskSpace disk, SyncTimes syncs, MemoryLimit memory, LongSupplier nanos, WarmUp warmUp) {
     this.warmUp = warmUp;
     this.disk = disk;
     this.syncs = syncs;

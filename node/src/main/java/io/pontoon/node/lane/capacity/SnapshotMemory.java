@@ -1,11 +1,11 @@
 package io.pontoon.node.lane.capacity;
 
-import org.jspecify.annotations.Nullable;
 import io.pontoon.node.lane.tier.NodeTier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that this node's incoming snapshots will take. Thread-safe: lanes reserve it, and the

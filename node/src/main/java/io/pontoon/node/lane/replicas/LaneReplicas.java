@@ -143,7 +143,12 @@ public final class LaneReplicas {
   /** Updates how much memory a replica uses and keeps resident. */
   public void recount(Replica replica) {
     StateMachine machine = replica.machine();
-    count(replica.group(), machine.usedBytes(), machine.savedBytes(), machine.slackBytes(), machine.reclaimableBytes());
+    count(
+        replica.group(),
+        machine.usedBytes(),
+        machine.savedBytes(),
+        machine.slackBytes(),
+        machine.reclaimableBytes());
   }
 
   private void count(int group, long itsUsed, long itsSaved, long itsSlack, long itsReclaimable) {

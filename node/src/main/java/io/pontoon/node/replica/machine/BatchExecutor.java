@@ -1,6 +1,5 @@
 package io.pontoon.node.replica.machine;
 
-import io.pontoon.node.store.Tiering;
 import static io.pontoon.node.replica.machine.KeyspaceStateMachine.mix;
 
 import io.pontoon.common.command.CommandErrors;
@@ -40,6 +39,7 @@ import io.pontoon.node.replica.batch.Replies;
 import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Tiering;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;

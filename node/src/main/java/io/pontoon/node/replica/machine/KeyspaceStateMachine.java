@@ -1,6 +1,5 @@
 package io.pontoon.node.replica.machine;
 
-import io.pontoon.node.store.Tiering;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
@@ -30,6 +29,7 @@ import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.replica.search.GroupIndexes;
 import io.pontoon.node.replica.search.GroupState;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Tiering;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.transaction.Transactions;

@@ -1,6 +1,5 @@
 package io.pontoon.node.replica.machine;
 
-import io.pontoon.node.store.Tiering;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.node.command.KeyCounts;
@@ -10,6 +9,7 @@ import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.ExecutionTimer;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.SessionLimits;
+import io.pontoon.node.store.Tiering;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.memory.Compactor;
 import java.util.List;

@@ -98,7 +98,8 @@ public final class OverflowCells {
     if (last != null) {
       last.file.seal();
     }
-    long size = Math.max(bytes + ColdFiles.MARGIN, Math.clamp(fileBytes / 8, segmentMin, SEGMENT_MAX));
+    long size =
+        Math.max(bytes + ColdFiles.MARGIN, Math.clamp(fileBytes / 8, segmentMin, SEGMENT_MAX));
     ColdFiles.File file = files.apply(size);
     if (file == null) {
       return null;

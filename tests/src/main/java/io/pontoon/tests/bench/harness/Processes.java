@@ -74,6 +74,11 @@ public final class Processes {
     return 1024 * number(Path.of("/proc/" + pid + "/smaps_rollup"), "Pss:\\s*(\\d+)");
   }
 
+  /** The bytes that a process has read from the disk, without those from the page cache. */
+  public static long readBytes(long pid) throws IOException {
+    return number(Path.of("/proc/" + pid + "/io"), "(?m)^read_bytes: (\\d+)");
+  }
+
   /** A size in the process's status, such as {@code VmRSS}. */
   public static long mebibytes(long pid, String field) throws IOException {
     return number(Path.of("/proc/" + pid + "/status"), field + ":\\s*(\\d+)") / 1024;

@@ -95,6 +95,14 @@ final class LimitedCluster implements AutoCloseable {
     return bytes;
   }
 
+  long readBytes() throws IOException {
+    long bytes = 0;
+    for (int node = 1; node <= groups.size(); node++) {
+      bytes += Processes.readBytes(cluster.pid(node));
+    }
+    return bytes;
+  }
+
   /** The blocks that the first node's files occupy. Files of cold values are sparse. */
   long diskBytes() throws Exception {
     // du exits with 1 if a file is deleted while it counts.

@@ -90,17 +90,17 @@ final class RateRows {
       Keys.load(run, kvrocks.port, 0, keys);
       kvrocks.compact();
       node.settle();
-      long nodeRead = readBytes(node.cluster.pid(1));
-      long kvrocksRead = readBytes(kvrocks.pid());
+      long nodeRead = node.readBytes();
+      long kvrocksRead = Processes.readBytes(kvrocks.pid());
       Client ofNode = new Client(node.port);
       Client ofKvrocks = new Client(kvrocks.port);
       compare(run, ofNode, ofKvrocks, PIPELINING_CONNECTIONS, () -> Keys.gets(0, keys, DEPTH))
           .reportAtLeast(run, "Uniform GET in pipelines of 16, against Kvrocks", 0.7);
       compare(run, ofNode, ofKvrocks, SINGLE_CONNECTIONS, () -> Keys.gets(0, keys, 1))
           .reportAtLeast(run, "Uniform GET without pipelines, against Kvrocks", 0.7);
+      reportReads(run, "the node", node.group(1), node.readBytes() - nodeRead, ofNode);
       reportReads(
-          run, "the node", node.group(1), readBytes(node.cluster.pid(1)) - nodeRead, ofNode);
-      reportReads(run, "Kvrocks", group, readBytes(kvrocks.pid()) - kvrocksRead, ofKvrocks);
+          run, "Kvrocks", group, Processes.readBytes(kvrocks.pid()) - kvrocksRead, ofKvrocks);
     }
   }
 
@@ -114,10 +114,6 @@ final class RateRows {
             .formatted(each, group.cachedBytes() / MB, run.number("cold-data")),
         "at least " + Keys.VALUE_BYTES,
         each >= Keys.VALUE_BYTES);
-  }
-
-  private static long readBytes(long pid) throws IOException {
-    return Processes.number(Path.of("/proc/" + pid + "/io"), "(?m)^read_bytes: (\\d+)");
   }
 
   /** A row has two comparisons, so each gets half of the warm-up. */

@@ -42,16 +42,8 @@ final class SnapshotLatency {
   }
 
   private void compare() throws Exception {
-    for (LimitedCluster side : pair.both()) {
-      // FAILOVER ends the balancing of leaders, whose transfers would count as elections.
-      try (RespConnection connection = RespConnection.open(side.port)) {
-        connection.ask("FAILOVER");
-      }
-      try (Load _ = hotReads(side);
-          Load _ = coldReads(side)) {
-        Run.pause((long) (1e3 * run.decimal("warm-up")));
-      }
-    }
+    warmUp(pair.reference);
+    long diskBytes = warmUp(pair.tiered);
     long before = elections();
     Ratios p99 = pair.alternate("ms", (side, _) -> round(side));
     long elections = elections() - before;
@@ -62,8 +54,28 @@ final class SnapshotLatency {
             .formatted(rate),
         3);
     run.report("Elections meanwhile", Long.toString(elections), "0", elections == 0);
+    run.report(
+        "Disk reads for each cold read, before the snapshots",
+        "%,d bytes".formatted(diskBytes),
+        "at least " + Keys.VALUE_BYTES,
+        diskBytes >= Keys.VALUE_BYTES);
     if (rate < 0.95 * COLD_RATE) {
       run.fail("the cold reads did not reach their rate, so that row does not count");
+    }
+  }
+
+  /** Returns the bytes that the nodes have read from the disk for each cold read. */
+  private long warmUp(LimitedCluster side) throws IOException {
+    // FAILOVER ends the balancing of leaders, whose transfers would count as elections.
+    try (RespConnection connection = RespConnection.open(side.port)) {
+      connection.ask("FAILOVER");
+    }
+    long before = side.readBytes();
+    try (Load _ = hotReads(side);
+        Load cold = coldReads(side)) {
+      Run.pause((long) (1e3 * run.decimal("warm-up")));
+      long reads = cold.stop().succeeded();
+      return (side.readBytes() - before) / Math.max(1, reads);
     }
   }
 

@@ -175,8 +175,8 @@ final class IncomingSnapshots {
     }
     if (before == null) {
       log.warn(
-          "group {}: refusing a snapshot of {} bytes, which does not fit memory.max; raise that, or"
-              + " add a node",
+          "group {}: refusing a snapshot of {} bytes, which does not fit memory.max; raise that and"
+              + " any tiering.data-max, or add a node",
           group,
           bytes);
       refusals.put(group, new Refusal(0, now));
@@ -346,7 +346,8 @@ final class IncomingSnapshots {
         || (machine.tiering() != null
             && parts.snapshotMemory().exceedsMemory(stream.replacedFixedBytes))) {
       stream.overflowed = true;
-      throw new IOException("it does not fit memory.max; raise that, or add a node");
+      throw new IOException(
+          "it does not fit memory.max; raise that and any tiering.data-max, or add a node");
     }
   }
 

@@ -97,7 +97,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   /** The worst trouble, for the log. */
   public String describe() {
     if (refusesWrites()) {
-      return has(DISK_FULL) ? "its disk is full" : "it has reached memory.max";
+      return has(DISK_FULL) ? "its disk is full" : "it has reached memory.max or tiering.data-max";
     }
     if (has(INDEXING)) {
       return "it is rebuilding its search indexes";

@@ -17,7 +17,7 @@ final class VariantsPage {
       # Mutation variants
 
       Each row is one injected bug, the first seed that caught it, and the mean number of seeds
-      over up to eight catches (`-Dvariants.catches`). See ops/docs/testing.md.
+      over up to eight catches (`-Dvariants.catches`). See tests/README.md.
       """;
 
   private VariantsPage() {}

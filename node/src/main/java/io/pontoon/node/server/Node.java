@@ -151,12 +151,7 @@ public final class Node implements AutoCloseable {
                     Runtime.getRuntime().availableProcessors(),
                     work -> daemon(work, name + "-start")),
                 AtomixMembership::join,
-                new Machine(
-                    ProcessMemory.machineBytes(),
-                    ProcessMemory.processId(),
-                    config.get(NodeConfig.TIERING_DATA_MAX) > 0
-                        ? ProcessMemory::anonymousBytes
-                        : ProcessMemory::residentBytes)));
+                machine(config)));
     NodeCore opened = null;
     try {
       ClusterMap stored = new NodeFiles(disk).map();
@@ -178,6 +173,16 @@ public final class Node implements AutoCloseable {
     }
     core = opened;
     core.listen(takesFaults ? faults.takingCommands(within) : within);
+  }
+
+  /** A tiered node's mapped files are page cache, which must not count as its memory. */
+  private static Machine machine(NodeConfig config) {
+    return new Machine(
+        ProcessMemory.machineBytes(),
+        ProcessMemory.processId(),
+        config.get(NodeConfig.TIERING_DATA_MAX) > 0
+            ? ProcessMemory::anonymousBytes
+            : ProcessMemory::residentBytes);
   }
 
   /** The same ports, unless a setting allows faults. */

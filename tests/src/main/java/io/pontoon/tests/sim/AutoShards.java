@@ -33,7 +33,8 @@ final class AutoShards {
           FaultKind.SEARCH,
           FaultKind.UPGRADE,
           FaultKind.USERS,
-          FaultKind.MESSAGES);
+          FaultKind.MESSAGES,
+          FaultKind.TIERING);
 
   private AutoShards() {}
 

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.SimRandom;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,6 +46,27 @@ final class DiskFaults {
       case SNAPSHOT_ROT -> rot(node, "snapshots", chance);
       default -> throw new IllegalArgumentException(fault.kind() + " is no fault of a disk");
     }
+  }
+
+  /**
+   * A snapshot reads all cold values of a group. A node that has not found the damage by the end of
+   * the fault is restarted, because it could otherwise stop after all is healed.
+   */
+  void strikeColdFiles(Fault fault, SimNode node, SimRandom chance) {
+    if (!node.tiering().damage(fault.kind() == FaultKind.COLD_ROT, chance)) {
+      return;
+    }
+    if (chance.chance(0.5)) {
+      node.core().lanes().wantSnapshot(1 + chance.below(world.plan().groups() - 1));
+    }
+    ProcessRun damaged = node.processRun();
+    world.after(
+        fault.lasts(),
+        () -> {
+          if (!damaged.isOver()) {
+            node.die(SimProcess.End.KILLED);
+          }
+        });
   }
 
   private void confineTo(List<SimNode> nodes) {

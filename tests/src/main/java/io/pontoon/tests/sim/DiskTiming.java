@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.env.sim.DiskWatcher;
+import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.SimRandom;
 
 /** What a disk takes for what it is asked. */
@@ -8,6 +9,9 @@ final class DiskTiming implements DiskWatcher {
   private static final long WRITE_NANOS = 15_000;
   private static final long NANOS_A_KIB = 500;
   private static final long NAME_NANOS = 20_000;
+
+  /** The mean of reads from the disk and from the page cache. */
+  private static final long LOAD_NANOS = 10_000;
 
   private final SimWorld world;
   private final SimNode node;
@@ -46,6 +50,24 @@ final class DiskTiming implements DiskWatcher {
   public void onName(String path) {
     world.spend(slowness * NAME_NANOS);
     world.say(() -> node + " names " + path);
+  }
+
+  @Override
+  public void onMap(String path, boolean isWritable) {
+    world.coverage().count(RareEvent.OVERFLOW_FILE_CREATED, isWritable);
+  }
+
+  @Override
+  public void onLoad(String path) {
+    if (!node.tiering().isInspected()) {
+      world.spend(slowness * LOAD_NANOS);
+      world.coverage().count(RareEvent.COLD_READ, true);
+    }
+  }
+
+  @Override
+  public void onUnmap(String path) {
+    world.coverage().count(RareEvent.COLD_FILE_DELETED, true);
   }
 
   long syncs() {

@@ -128,6 +128,7 @@ public final class Nemesis {
       case ROUTER_KILL -> kill(world.router(chance), fault);
       case DISK_FULL, FSYNC_FAILURE, WRITE_FAILURE, LOG_ROT, SNAPSHOT_ROT, SLOW_DISK, LYING_DISK ->
           disks.strike(fault, target(chance), chance);
+      case COLD_ROT, COLD_READ_FAILURE -> disks.strikeColdFiles(fault, target(chance), chance);
       case WIPE -> {
         SimNode node = world.losses().mayStrike(target(chance));
         node.downFor(fault.lasts());
@@ -147,7 +148,7 @@ public final class Nemesis {
           members.strike(fault, chance);
       case VOLATILE_EVICTION, ALLKEYS_EVICTION, OUT_OF_MEMORY -> memory.strike(fault, chance);
       case MAXMEMORY, ARCHIVE, SEARCH, UPGRADE, USERS, MESSAGES -> {} // See WorldClients.
-
+      case TIERING -> {} // See SimTiering.
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);
     }

@@ -150,6 +150,7 @@ public record Plan(
     return kind == FaultKind.SEARCH
         || kind == FaultKind.USERS
         || kind == FaultKind.MESSAGES
+        || kind == FaultKind.TIERING
         || kind == FaultKind.PACKED_LEADERS
         || FaultKind.placement().contains(kind);
   }
@@ -188,21 +189,31 @@ public record Plan(
         : chance.magnitude(5_000, 60_000) * MILLI;
   }
 
-  /** Memory pressure is asked for by name, so a world does not leave it out like other kinds. */
+  /**
+   * Memory pressure and the faults of cold files are asked for by name, so a world does not leave
+   * them out like other kinds.
+   */
   private static List<Fault> faults(Settings settings, SimRandom random, long safety) {
     Set<FaultKind> pressure = FaultKind.memoryPressure();
     pressure.retainAll(settings.faults());
     List<Fault> faults = new ArrayList<>(otherFaults(settings, random, safety));
     faults.removeIf(fault -> pressure.contains(fault.kind()));
     faults.addAll(Fault.draw(random, pressure, 500 * MILLI, safety));
+    Set<FaultKind> ofColdFiles = FaultKind.ofColdFiles();
+    ofColdFiles.retainAll(settings.faults());
+    faults.addAll(Fault.draw(random, ofColdFiles, 500 * MILLI, safety));
     return faults;
   }
 
+  /** The kinds of tiering are left out, so that a seed has the same other faults with them. */
   private static List<Fault> otherFaults(Settings settings, SimRandom random, long safety) {
+    Set<FaultKind> kinds = EnumSet.complementOf(EnumSet.of(FaultKind.TIERING));
+    kinds.removeAll(FaultKind.ofColdFiles());
+    kinds.retainAll(settings.faults());
     if (settings.pipelines() != ConnectionOrder.NONE) {
-      return pipelineFaults(settings.faults(), random, safety);
+      return pipelineFaults(kinds, random, safety);
     }
-    return Fault.draw(random, settings.faults(), 500 * MILLI, safety).stream()
+    return Fault.draw(random, kinds, 500 * MILLI, safety).stream()
         .filter(fault -> fault.kind() != FaultKind.STALL || settings.workers() > 0)
         .toList();
   }

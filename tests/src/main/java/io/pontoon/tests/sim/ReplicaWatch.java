@@ -4,6 +4,9 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Tiering;
+import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.SimFailure;
 import java.util.Arrays;
 
@@ -171,12 +174,15 @@ final class ReplicaWatch {
     }
     applied = now;
     isCheckDue |= world.watch().checksEveryEntry() && replica.leads();
-    if (now % STATE_EVERY == 0) {
+    if (now % STATE_EVERY == 0 || world.watch().comparesEveryEntry()) {
       checkState(now % WALK_EVERY == 0);
     }
   }
 
   void checkState(boolean walksAllKeys) {
+    if (node.hasFailed()) {
+      return;
+    }
     StateDigest digest = StateDigest.of(replica);
     truth.state(node, applied, digest);
     if (walksAllKeys && !digest.isConfirmedBy(replica)) {
@@ -204,8 +210,16 @@ final class ReplicaWatch {
   private void checkStructure() {
     isCheckDue = false;
     if (replica.machine() instanceof KeyspaceStateMachine machine) {
-      Structure.check(
-          machine.keyspace(), () -> "group " + replica.group() + " at " + node + ", " + applied);
+      node.tiering().inspect(() -> checkStructure(machine.keyspace()));
+    }
+  }
+
+  private void checkStructure(Keyspace keyspace) {
+    Structure.check(keyspace, () -> "group " + replica.group() + " at " + node + ", " + applied);
+    Tiering tiering = keyspace.tiering();
+    if (tiering != null) {
+      tiering.values().nextCycle(); // The node must not count on this check's verifications.
+      world.coverage().count(RareEvent.STRUCTURE_CHECKED_WITH_STUBS, tiering.values().stubs() > 0);
     }
   }
 

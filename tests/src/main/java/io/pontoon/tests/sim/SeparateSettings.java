@@ -29,6 +29,7 @@ final class SeparateSettings {
           "lanes",
           "preset",
           "memory.max",
+          "tiering.",
           "placement.",
           "rebalance.",
           "raft.lease-drift");

@@ -45,6 +45,7 @@ public final class SimNode extends SimProcess {
   private int moves;
   private final SimDisk disk = new SimDisk();
   private final DiskTiming timing;
+  private final SimTiering tiering;
   private NodeCore core;
   private Log log;
   private SimThread main;
@@ -80,6 +81,7 @@ public final class SimNode extends SimProcess {
     this.id = id;
     this.config = config;
     this.timing = new DiskTiming(world, this, chance.stream("disk"), world.plan().syncNanos());
+    this.tiering = new SimTiering(world, this, chance.stream("tiering"));
     disk.watch(timing);
   }
 
@@ -182,6 +184,15 @@ public final class SimNode extends SimProcess {
     return timing;
   }
 
+  public SimTiering tiering() {
+    return tiering;
+  }
+
+  /** Whether it has stopped by itself and is about to end, maybe in the middle of an entry. */
+  boolean hasFailed() {
+    return distrusted;
+  }
+
   /** Null while it is down. */
   public NodeCore core() {
     return core;
@@ -189,6 +200,9 @@ public final class SimNode extends SimProcess {
 
   /** Whether a fault that was injected into its disk explains this. */
   private boolean isExplained(Throwable cause) {
+    if (tiering.explains(cause)) {
+      return true;
+    }
     for (Throwable at = cause; at != null; at = at.getCause()) {
       if (String.valueOf(at.getMessage()).contains("Input/output error")) {
         return true;
@@ -235,7 +249,7 @@ public final class SimNode extends SimProcess {
   }
 
   /** Its machine gets an empty disk, whether it runs or not, and starts with that. */
-  void wipe() {
+  public void wipe() {
     world.say(() -> name() + " gets an empty disk");
     wiped = true;
     if (isUp()) {
@@ -325,9 +339,11 @@ public final class SimNode extends SimProcess {
       disk.lock();
       // A scenario has no faults in its plan, and sets what it needs itself.
       boolean isScenario = world.plan().faults().isEmpty();
-      told = isScenario ? configNow() : SeparateSettings.draw(configNow(), settingDraws);
-      NodeCore opened = new NodeCore(told, ports);
+      told =
+          tiering.draw(isScenario ? configNow() : SeparateSettings.draw(configNow(), settingDraws));
+      NodeCore opened = new NodeCore(told, ports, tiering::lower);
       core = opened;
+      tiering.started();
       world.watch().begins(this);
       opened.onFailure(cause -> failed(processRun, cause));
       opened.start();
@@ -396,7 +412,8 @@ public final class SimNode extends SimProcess {
       return;
     }
     distrusted = true;
-    world.later(
+    world.after(
+        tiering.exitNanos(),
         () -> {
           if (processRun() == processRun) {
             die(End.KILLED);
@@ -410,6 +427,7 @@ public final class SimNode extends SimProcess {
     if (core != null) {
       log.askIfWaiting();
       world.watch().worked(this, thread);
+      tiering.worked();
       if (!damaged && world.promises().areBinding() && !core.quarantined().isEmpty()) {
         throw new SimFailure("wrongly quarantined", name() + ": " + core.quarantined());
       }

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.raft.Entry;
@@ -37,6 +38,7 @@ public final class Watch {
 
   private final List<CommandsListener> commandsListeners = new ArrayList<>();
   private boolean checksEveryEntry;
+  private boolean comparesEveryEntry;
 
   Watch(SimWorld world) {
     this.world = world;
@@ -132,6 +134,10 @@ public final class Watch {
   }
 
   void ended(SimNode node) {
+    if (world.promises().areBinding()
+        && node.core().metrics().sum(MetricName.CHECKSUM_MISMATCHES) > 0) {
+      world.fail("checksums differ", "%s has reported a mismatch", node);
+    }
     replicas.remove(node);
   }
 
@@ -184,6 +190,15 @@ public final class Watch {
 
   boolean checksEveryEntry() {
     return checksEveryEntry;
+  }
+
+  /** From now on states are compared wherever a replica stops, not only at some indexes. */
+  public void compareEveryEntry() {
+    comparesEveryEntry = true;
+  }
+
+  boolean comparesEveryEntry() {
+    return comparesEveryEntry;
   }
 
   /** At the end: every replica that lives is as far as the others, and all states are equal. */

@@ -62,6 +62,10 @@
  *   <li>Liveness: after the faults end, groups answer within 15 simulated seconds, and replicas and
  *       placement converge within 120; a process is restarted only if it and all nodes that it
  *       knows have new addresses.
+ *   <li>Tiering: hot and cold replicas have equal digests and checksums; a node with a damaged cold
+ *       file stops before it uses the value, and restarts without a quarantine; at the end each
+ *       cold file has a stub, the node's sums equal what its keyspaces hold, and {@code FLUSHALL}
+ *       leaves only the catalogs' files; a start without tiering leaves none.
  *   <li>Hygiene: no unexplained stop and no buffer leak.
  * </ul>
  *
@@ -101,6 +105,10 @@
  *       track keys.
  *   <li>{@code archive}, {@code search}: These add the clients for continuous backup, and for
  *       search and label queries.
+ *   <li>{@code tiering}: At most starts a node has tiering, with limits so low that short values go
+ *       cold, commands overflow into files, and files are collected. The other faults of its disk
+ *       apply to those files too.
+ *   <li>{@code cold-rot}, {@code cold-read-failure}: Bits flip in cold files, or their reads fail.
  *   <li>{@code clock-beyond}: Clocks break their assumption, so stale {@code STRONG} reads are
  *       expected.
  * </ul>

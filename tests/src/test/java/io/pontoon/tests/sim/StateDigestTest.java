@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.node.command.ScriptSources;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.DigestChain;
 import io.pontoon.tests.sim.base.SimRandom;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StateDigestTest {
   @ParameterizedTest
-  @ValueSource(ints = {8, 511, 512, 100_000})
+  @ValueSource(ints = {8, ColdTier.VALUE_BYTES_MAX, ColdTier.VALUE_BYTES_MAX + 1})
   void keyValueAndExpiryAllCount(int length) {
     String value = "x".repeat(length);
     List<Digest> digests =

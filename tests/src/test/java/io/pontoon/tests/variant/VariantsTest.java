@@ -75,6 +75,7 @@ class VariantsTest {
   private static final String SEARCH = "Search, and documents in transactions";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
   private static final String NODES = "The life of a node, in scenarios";
+  private static final String TIERING = "Cold values on disk";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
   /** In the order of the page. */
@@ -98,7 +99,8 @@ class VariantsTest {
           ARCHIVE,
           SEARCH,
           SCENARIOS,
-          NODES);
+          NODES,
+          TIERING);
 
   private static final SortedMap<String, List<Hunt.Result>> RESULTS =
       new TreeMap<>(Comparator.comparing(TABLES::indexOf));
@@ -209,6 +211,13 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofNodesAreCaught() {
     return hunts(NODES, NodeVariants.SCENARIOS, NodeVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofTieringAreCaught() {
+    return Stream.concat(
+        hunts(TIERING, ClusterVariants.SIMULATION, TierVariants.IN_WORLDS),
+        hunts(TIERING, TierVariants.SCENARIOS, TierVariants.IN_SCENARIOS));
   }
 
   /** These are regression tests, so all of them run in every build. */
@@ -324,7 +333,9 @@ class VariantsTest {
                 RaceVariants.ALL,
                 ArchiveVariants.ALL,
                 SearchVariants.ALL,
-                NodeVariants.ALL)
+                NodeVariants.ALL,
+                TierVariants.IN_WORLDS,
+                TierVariants.IN_SCENARIOS)
             .flatMap(List::stream)
             .<Executable>map(variant -> () -> Build.edited(variant)));
   }

@@ -20,4 +20,11 @@ public interface DiskWatcher {
 
   /** A file is created, deleted or renamed. */
   void onName(String path);
+
+  default void onMap(String path, boolean isWritable) {}
+
+  /** A range of a mapped file is read. */
+  default void onLoad(String path) {}
+
+  default void onUnmap(String path) {}
 }

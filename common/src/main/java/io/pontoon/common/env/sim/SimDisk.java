@@ -390,6 +390,7 @@ public final class SimDisk implements Disk {
     @Override
     public FileMapping map(long size, boolean isWritable) throws IOException {
       checkAlive();
+      world.watcher.onMap(path, isWritable);
       file.mapping = new SimMapping(world, path, size);
       file.mapping.written(0, file.bytes, 0, file.size);
       return file.mapping;

@@ -48,6 +48,7 @@ final class SimMapping implements FileMapping {
 
   @Override
   public void load(long offset, int length) throws IOException {
+    disk.watcher.onLoad(path);
     if (disk.failReads) {
       throw new IOException("/sim/" + path + ": Input/output error at byte " + offset);
     }
@@ -58,6 +59,7 @@ final class SimMapping implements FileMapping {
 
   @Override
   public void close() {
+    disk.watcher.onUnmap(path);
     memory.fill(CLOSED);
   }
 }

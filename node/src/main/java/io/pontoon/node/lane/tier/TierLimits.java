@@ -31,6 +31,6 @@ public record TierLimits(
 
   /** The bound on unsynced cold values, which the kernel cannot drop from its cache. */
   public long unsyncedMax() {
-    return Math.clamp(memoryMax / 4, 2 * fileBytesMin, 64 << 20);
+    return Math.clamp(hotMax / 4, 2 * fileBytesMin, 64 << 20);
   }
 }

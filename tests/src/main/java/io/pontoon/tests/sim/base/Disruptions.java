@@ -17,7 +17,8 @@ public final class Disruptions {
       FaultKind.parse(
           "lag,duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
               + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search,"
-              + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages,full-buffers");
+              + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages,full-buffers,"
+              + "tiering");
 
   /**
    * Faults that count as a disruption only if they end a process. The disruption is recorded when
@@ -26,7 +27,7 @@ public final class Disruptions {
   private static final Set<FaultKind> END_A_PROCESS =
       FaultKind.parse(
           "kill,power-cut,power-cut-at-disk,blackout,restart,router-kill,log-rot,snapshot-rot,"
-              + "wipe,zone-loss,address,upgrade");
+              + "wipe,zone-loss,address,upgrade,cold-rot,cold-read-failure");
 
   /**
    * The nanoseconds for which a disruption continues after its fault has ended. A leader notices a

@@ -128,7 +128,18 @@ public enum FaultKind {
   /** An operator changes and deletes users while clients authenticate as them. */
   USERS,
   /** Clients subscribe to channels, shard channels and keyspace events, and track keys. */
-  MESSAGES;
+  MESSAGES,
+  /** At each start, a node has tiering off, or limits at which a small world's values go cold. */
+  TIERING,
+  /** Bits flip in a node's cold files. Needs {@link #TIERING}. */
+  COLD_ROT,
+  /** A node's reads of its cold files fail. Needs {@link #TIERING}. */
+  COLD_READ_FAILURE;
+
+  /** The faults that only cold files can have. */
+  public static Set<FaultKind> ofColdFiles() {
+    return EnumSet.of(COLD_ROT, COLD_READ_FAILURE);
+  }
 
   /** The kinds that set {@code maxmemory} below the data. */
   public static Set<FaultKind> memoryPressure() {
@@ -143,7 +154,7 @@ public enum FaultKind {
 
   /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
-    EnumSet<FaultKind> named = EnumSet.range(AUTO_SHARDS, MESSAGES);
+    EnumSet<FaultKind> named = EnumSet.range(AUTO_SHARDS, COLD_READ_FAILURE);
     named.addAll(List.of(CLOCK_BEYOND, LYING_DISK));
     return EnumSet.complementOf(named);
   }

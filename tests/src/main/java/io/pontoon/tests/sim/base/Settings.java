@@ -51,6 +51,10 @@ public record Settings(
       throw new IllegalArgumentException(
           "maxmemory forbids evictions and refusals; leave out it or the faults that cause them");
     }
+    if (!faults.contains(FaultKind.TIERING)
+        && !Collections.disjoint(faults, FaultKind.ofColdFiles())) {
+      throw new IllegalArgumentException("only nodes with tiering have cold files; add tiering");
+    }
     boolean needsEveryKey =
         spread != Spread.NONE
             || workers > 0

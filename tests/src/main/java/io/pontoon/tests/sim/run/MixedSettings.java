@@ -38,6 +38,7 @@ public final class MixedSettings {
     if (isDefaultCluster || random.chance(0.4)) {
       faults.add(FaultKind.PACKED_LEADERS);
     }
+    addTiering(faults, new SimRandom(seed).stream("tiering"));
     boolean keepsKeys = !faults.contains(FaultKind.ALLKEYS_EVICTION);
     return new Settings(
         isDefaultCluster ? 3 : random.pick(List.of(3, 4, 5, 5)),
@@ -69,6 +70,13 @@ public final class MixedSettings {
       add(faults, FaultKind.ARCHIVE, isPlacementOnly ? 0 : 0.18, random);
     }
     return faults;
+  }
+
+  private static void addTiering(Set<FaultKind> faults, SimRandom random) {
+    add(faults, FaultKind.TIERING, 0.6, random);
+    if (faults.contains(FaultKind.TIERING) && faults.containsAll(FaultKind.borne())) {
+      FaultKind.ofColdFiles().forEach(kind -> add(faults, kind, 0.35, random));
+    }
   }
 
   private static List<FaultKind> memory(SimRandom random) {

@@ -51,7 +51,7 @@ final class MessageWork {
   /** Faults that leave the routers and their connections alone. */
   private static final Set<FaultKind> OF_NODES =
       FaultKind.parse(
-          "kill,restart,hand-over,snapshot,move,slots,messages,users,search,packed-leaders");
+          "kill,restart,hand-over,snapshot,move,slots,messages,users,search,packed-leaders,tiering");
 
   /** A way to subscribe, and the channel that it meets. */
   private record Topic(String prefix, String name, String channel) {}

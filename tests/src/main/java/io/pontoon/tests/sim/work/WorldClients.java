@@ -7,6 +7,7 @@ import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.RollingUpgrade;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.TierAudit;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
@@ -189,6 +190,10 @@ public final class WorldClients {
       everyClient().forEach(SimClient::hangUp);
       generated.finish();
     }
+    if (plan.has(FaultKind.TIERING)) {
+      everyClient().forEach(SimClient::hangUp);
+      new TierAudit(world).checkAfterFlush(workload);
+    }
     world.end(everyClient());
   }
 
@@ -226,6 +231,9 @@ public final class WorldClients {
     }
     aftermath.readAll();
     world.watch().checkEqual();
+    if (plan.has(FaultKind.TIERING)) {
+      new TierAudit(world).check();
+    }
     journal.check();
     world.requireVerdicts();
     world.coverage().ended();

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.Settings;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -47,6 +49,22 @@ final class MixedWorldsTest {
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }
 
+  /** The first mixed worlds with tiering must suffice, or a long run says little about it. */
+  @Test
+  void mixedWorldsReadOverflowAndCollectColdValues() {
+    Set<RareEvent> missing =
+        EnumSet.range(RareEvent.COLD_READ, RareEvent.STRUCTURE_CHECKED_WITH_STUBS);
+    for (long seed = 0; !missing.isEmpty(); seed++) {
+      assertTrue(seed < 20, "no world has reached " + missing);
+      Settings settings = MixedSettings.draw(seed, 6 * SECONDS);
+      if (settings.faults().contains(FaultKind.TIERING)) {
+        Simulation.Outcome outcome = Simulation.run(seed, settings);
+        assertFalse(outcome.failed(), seed + ": " + outcome.failure());
+        missing.removeAll(outcome.rareEvents().keySet());
+      }
+    }
+  }
+
   @Test
   void aThirdOfTheWorldsAreTheDefaultClusterAndASeventhHaveOnlyPlacement() {
     List<Settings> drawn =
@@ -73,6 +91,9 @@ final class MixedWorldsTest {
             "packed-leaders",
             "archive",
             "search",
+            "tiering",
+            "cold-rot",
+            "cold-read-failure",
             "--levels",
             "--clients-of-nodes",
             "scripts",

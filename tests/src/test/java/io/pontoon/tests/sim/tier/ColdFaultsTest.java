@@ -1,0 +1,64 @@
+package io.pontoon.tests.sim.tier;
+
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.tests.sim.ProcessRun;
+import io.pontoon.tests.sim.SimNode;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node stops before it uses a cold value that it cannot read, and a restart repairs it. */
+@Tag("long")
+@NullMarked
+final class ColdFaultsTest extends TierScenario {
+  private ProcessRun strike(SimNode node, boolean flipsBits) {
+    pass(SECOND);
+    assertTrue(node.tiering().damage(flipsBits, chance));
+    return node.processRun();
+  }
+
+  private void checkRepair(SimNode node, ProcessRun damaged) {
+    await("the stop", damaged::isOver);
+    await("the restart", () -> node.core() != null);
+    ProcessRun repaired = node.processRun();
+    pass(3 * SECOND);
+    assertTrue(node.core().quarantined().isEmpty());
+    read(0, KEYS);
+    audit();
+    assertSame(repaired, node.processRun());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noClientGetsADamagedValue(boolean flipsBits) {
+    startTiered(1);
+    fill();
+    SimNode node = leader(1);
+    ProcessRun damaged = strike(node, flipsBits);
+
+    List<String> replies = callEach(0, KEYS, i -> "GET k" + i);
+    for (int i = 0; i < KEYS; i++) {
+      assertTrue(replies.get(i).equals("$" + value(i)), "a wrong value: " + replies.get(i));
+    }
+    checkRepair(node, damaged);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noSnapshotGetsADamagedValue(boolean flipsBits) {
+    startTiered(1);
+    fill();
+    SimNode leader = leader(1);
+    SimNode node = world.nodes().stream().filter(each -> each != leader).findFirst().orElseThrow();
+    ProcessRun damaged = strike(node, flipsBits);
+
+    check("SET another value", "+OK");
+    pass(SECOND / 10);
+    node.core().lanes().wantSnapshot(1);
+    checkRepair(node, damaged);
+  }
+}

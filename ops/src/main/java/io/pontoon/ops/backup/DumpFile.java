@@ -57,6 +57,8 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
    */
   public long save(Keys keys) throws IOException {
     Path unfinished = unfinished(file);
+    Thread onInterrupt = new Thread(() -> unfinished.toFile().delete());
+    Runtime.getRuntime().addShutdownHook(onInterrupt);
     try {
       write(unfinished, keys);
       long count = BackupSummary.read(unfinished).keys();
@@ -67,6 +69,7 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
       return count;
     } finally {
       Files.deleteIfExists(unfinished);
+      Runtime.getRuntime().removeShutdownHook(onInterrupt);
     }
   }
 

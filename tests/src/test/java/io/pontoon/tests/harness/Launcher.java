@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * {@code ops/pontoon} in a directory of its own, whose processes all end with this object. It never
@@ -50,17 +51,22 @@ public final class Launcher implements AutoCloseable {
 
   /** Starts it; what it says on both streams is appended to {@code output}. */
   public Process start(Path output, String... arguments) {
-    Process process = start(leash, variables, output, arguments);
+    Process process = start(leash, variables, output, command(arguments));
     return SERVERS.contains(arguments[0]) ? leash.deaths().watch(process, output) : process;
   }
 
   static Process start(Leash leash, Path output, String... arguments) {
-    return start(leash, Map.of(), output, arguments);
+    return start(leash, output, UnaryOperator.identity(), arguments);
+  }
+
+  static Process start(
+      Leash leash, Path output, UnaryOperator<List<String>> wrapper, String... arguments) {
+    return start(leash, Map.of(), output, wrapper.apply(command(arguments)));
   }
 
   private static Process start(
-      Leash leash, Map<String, String> variables, Path output, String... arguments) {
-    ProcessBuilder builder = new ProcessBuilder(command(arguments));
+      Leash leash, Map<String, String> variables, Path output, List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment(leash));
     builder.environment().putAll(variables);
     builder

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -77,6 +78,21 @@ public final class TestCluster implements Target {
     }
   }
 
+  /** A cluster of which nothing runs yet; {@link #restart} starts its members. */
+  public static TestCluster configured(int nodes, int shards, String... more) {
+    TestCluster cluster =
+        new TestCluster(
+            Places.newDirectory("cluster"), Places.freePort(), nodes, TestLanes.ofCallingTest());
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.add("--configure-only");
+    Processes.Ended written = cluster.startAll(nodes, shards, flags.toArray(String[]::new));
+    if (written.exit() != 0) {
+      cluster.close();
+      throw new AssertionError(written.text());
+    }
+    return cluster;
+  }
+
   /** Makes {@link #close} look for all leaks, which takes about a second. Returns this. */
   TestCluster revealingLeaks() {
     revealsLeaks = true;
@@ -107,6 +123,11 @@ public final class TestCluster implements Target {
   /** Runs {@code ops/pontoon} to its end, leashed to this cluster. */
   public Processes.Ended pontoon(String... arguments) {
     return Launcher.run(program, START_WITHIN, leash, arguments);
+  }
+
+  /** Starts {@code ops/pontoon}, leashed to this cluster, with a changed command line. */
+  public Process launch(Path output, UnaryOperator<List<String>> wrapper, String... arguments) {
+    return Launcher.start(leash, output, wrapper, arguments);
   }
 
   /** {@code cluster} with these words: a change that must succeed. Answers what was said. */
@@ -234,12 +255,17 @@ public final class TestCluster implements Target {
    * cluster restart} does, without a JVM of its own.
    */
   public void restart(String member) {
+    restart(member, UnaryOperator.identity());
+  }
+
+  /** As {@link #restart(String)}, with the command line that {@code wrapper} returns. */
+  public void restart(String member, UnaryOperator<List<String>> wrapper) {
     assertNoDeaths();
     Path home = dir.resolve(member);
     Process process =
-        Launcher.start(
-            leash,
+        launch(
             home.resolve("log"),
+            wrapper,
             member.equals(router()) ? "router" : "node",
             "--config",
             home.resolve("config.yaml").toString());

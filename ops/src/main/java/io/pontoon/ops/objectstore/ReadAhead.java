@@ -21,7 +21,7 @@ final class ReadAhead implements ObjectStore.Reads {
    * The limit on the total size of the objects that are being fetched or are waiting to be read. A
    * larger object is fetched alone.
    */
-  static final long BYTES_MAX = 48 << 20;
+  static final long BYTES_MAX = Math.min(48 << 20, Runtime.getRuntime().maxMemory() / 8);
 
   private record Fetch(long size, FutureTask<byte[]> content) {}
 

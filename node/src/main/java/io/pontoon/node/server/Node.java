@@ -327,21 +327,30 @@ public final class Node implements AutoCloseable {
     drain();
     controller.shutdownNow();
     core.lanes().close();
+    deleteColdFiles();
     // The lanes' event loops go last: the other threads still tell them how their work ended.
     files.shutdown();
     log.stop();
     try {
       files.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       core.wal().close();
-      if (core.tier() != null) {
-        core.tier().files().close();
-      }
     } catch (IOException failed) {
-      logger.warn("closing the files: {}", failed.getMessage());
+      logger.warn("closing the log: {}", failed.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     loops.shutdown(STOP_SECONDS);
     closeQuietly(disk);
+  }
+
+  /** This does not wait for the files thread, whose backlog may outlast the process. */
+  private void deleteColdFiles() {
+    try {
+      if (core.tier() != null) {
+        core.tier().files().close();
+      }
+    } catch (IOException failed) {
+      logger.warn("deleting the cold files: {}", failed.getMessage());
+    }
   }
 }

@@ -65,7 +65,7 @@ public final class ScratchTier extends NodeTier {
 
   /** A node refuses writes at this point. A tool cannot, and would be killed without a message. */
   @Override
-  public synchronized void report(TierUsage before, TierUsage after) {
+  public void report(TierUsage before, TierUsage after) {
     super.report(before, after);
     long limit = limits().memoryMax();
     if (after.hotBytes() > before.hotBytes() && usage().hotBytes() > limit && files().isFull()) {

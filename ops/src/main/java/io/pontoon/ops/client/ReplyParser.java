@@ -34,7 +34,22 @@ public final class ReplyParser {
   }
 
   public Reply read() throws IOException {
+    return parse(line());
+  }
+
+  /** Like {@link #read}, but skips a string above {@code bytesMax}, and returns an error for it. */
+  Reply readUpTo(long bytesMax) throws IOException {
     String line = line();
+    boolean isString = line.charAt(0) == '$' && bytesMax < Long.MAX_VALUE;
+    long length = isString && line.matches(".[0-9]{1,18}") ? Long.parseLong(line.substring(1)) : 0;
+    if (length <= bytesMax) {
+      return parse(line);
+    }
+    in.skipNBytes(length + 2);
+    return new Reply('-', "ERR a reply of " + length + " bytes does not fit the heap", null);
+  }
+
+  private Reply parse(String line) throws IOException {
     char type = line.charAt(0);
     String rest = line.substring(1);
     return switch (type) {

@@ -181,6 +181,11 @@ public final class RespConnection implements AutoCloseable {
     return reading(replies::read);
   }
 
+  /** The next reply, or an error in place of a string of more than {@code bytesMax}. */
+  public Reply readUpTo(long bytesMax) {
+    return reading(() -> replies.readUpTo(bytesMax));
+  }
+
   /** The first line of the next reply. What follows it is to be read with {@link #readBytes}. */
   public String readHead() {
     return reading(replies::line);

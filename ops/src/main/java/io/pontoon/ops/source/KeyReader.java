@@ -58,10 +58,14 @@ public final class KeyReader implements AutoCloseable {
     void accept(int index, List<Reply> replies);
   }
 
-  /** A command whose first argument is a key. */
-  private record Read(String name, List<String> rest, boolean returnsErrors) {
+  /** A command whose first argument is a key. A reply above {@code bytesMax} becomes an error. */
+  private record Read(String name, List<String> rest, boolean returnsErrors, long bytesMax) {
     static List<Read> of(String... names) {
-      return Stream.of(names).map(name -> new Read(name, List.of(), false)).toList();
+      return of(Long.MAX_VALUE, names);
+    }
+
+    static List<Read> of(long bytesMax, String... names) {
+      return Stream.of(names).map(name -> new Read(name, List.of(), false, bytesMax)).toList();
     }
   }
 
@@ -233,19 +237,24 @@ public final class KeyReader implements AutoCloseable {
    */
   public List<Reply> each(int database, List<byte[]> keys, String command, String... rest) {
     Reply[] all = new Reply[keys.size()];
-    Read read = new Read(command, List.of(rest), true);
+    Read read = new Read(command, List.of(rest), true, Long.MAX_VALUE);
     ask(database, keys, List.of(read), (i, replies) -> all[i] = replies.getFirst());
     return List.of(all);
   }
 
   /** Reads the keys' values and deadlines, in any order, and holds only one value at a time. */
   public void dump(int database, List<byte[]> keys, Values to) {
+    dump(database, keys, Long.MAX_VALUE, to);
+  }
+
+  /** The same, with an error in place of each value whose dump exceeds {@code bytesMax}. */
+  public void dump(int database, List<byte[]> keys, long bytesMax, Values to) {
     boolean isAbsolute = knowsExpireTime;
     List<Integer> again = new ArrayList<>();
     ask(
         database,
         keys,
-        Read.of(isAbsolute ? "PEXPIRETIME" : "PTTL", "DUMP"),
+        Read.of(bytesMax, isAbsolute ? "PEXPIRETIME" : "PTTL", "DUMP"),
         (i, replies) -> {
           Reply time = replies.getFirst();
           if (time.isError()) {
@@ -261,7 +270,7 @@ public final class KeyReader implements AutoCloseable {
     if (!again.isEmpty()) {
       knowsExpireTime = false; // before Redis 7.0
       List<byte[]> rest = again.stream().map(keys::get).toList();
-      dump(database, rest, (i, dump, expireAt) -> to.accept(again.get(i), dump, expireAt));
+      dump(database, rest, bytesMax, (i, dump, expireAt) -> to.accept(again.get(i), dump, expireAt));
     }
   }
 
@@ -370,7 +379,7 @@ public final class KeyReader implements AutoCloseable {
         if (asked) {
           connection.read();
         }
-        replies.add(connection.read());
+        replies.add(connection.readUpTo(commands.get(i).bytesMax));
       }
       for (int i = 0; i < commands.size(); i++) {
         Reply reply = replies.get(i);

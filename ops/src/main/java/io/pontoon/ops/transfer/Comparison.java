@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Comparison {
+  /** A longer value is read in pages, because parsing a dump takes several times its size. */
+  private static final long DUMP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
   private static final int ROUNDS = 8;
 
   /** A key is different after so many rounds in which it did not change at the source. */
@@ -322,6 +325,7 @@ public final class Comparison {
     at.dump(
         database,
         names,
+        DUMP_BYTES_MAX,
         (i, dump, expireAt) -> seen[i] = new Seen(ValueSummary.of(dump, cutoff), expireAt));
     for (int i = 0; i < seen.length; i++) {
       if (seen[i].value.isTooLong()) {

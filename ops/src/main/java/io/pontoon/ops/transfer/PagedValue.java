@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads a value of Pontoon's that is too large for DUMP, page by page. */
+/** Reads a value that is too large for DUMP or for the heap, page by page. */
 @NullMarked
 final class PagedValue {
   private static final int PAGE = 500;

@@ -52,6 +52,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder readNanos = new LongAdder();
   private volatile long nextMeasurement;
+  private volatile boolean isStopped;
 
   private ColdDirectory(
       Disk disk,
@@ -95,8 +96,10 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
     }
   }
 
+  /** Deletes all files at once, and creates and syncs no more. Their mappings stay readable. */
   @Override
   public void close() throws IOException {
+    isStopped = true;
     empty(disk);
   }
 
@@ -133,7 +136,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
 
   @Override
   public @Nullable File create(long bytes, boolean isWritable) {
-    if (!hasSpace()) {
+    if (isStopped || !hasSpace()) {
       return null;
     }
     String name = names.incrementAndGet() + ".values";
@@ -323,7 +326,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
       boolean isLast = isSealed;
       long bytes = unsynced.get();
       try {
-        if (bytes > 0 && !isClosed) {
+        if (bytes > 0 && !isClosed && !isStopped) {
           file.sync();
         }
         if (isLast && !isClosed) {

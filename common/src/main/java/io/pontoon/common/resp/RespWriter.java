@@ -16,6 +16,7 @@ public final class RespWriter {
   private static final byte[] NIL3 = ascii("_\r\n");
   private static final byte[] NIL_ARRAY2 = ascii("*-1\r\n");
   private static final int DIGITS_MAX = 20;
+  private static final int KEPT_BYTES_MAX = 1 << 20;
 
   private byte[] buffer;
   private int length;
@@ -70,6 +71,16 @@ public final class RespWriter {
 
   public byte[] toBytes() {
     return Arrays.copyOf(buffer, length);
+  }
+
+  /** Returns what was written and empties the writer, which does not keep a large buffer. */
+  public byte[] take() {
+    byte[] bytes = toBytes();
+    length = 0;
+    if (buffer.length > KEPT_BYTES_MAX) {
+      buffer = new byte[KEPT_BYTES_MAX];
+    }
+    return bytes;
   }
 
   public void ok() {

@@ -2,6 +2,7 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 
@@ -68,6 +69,10 @@ public interface Submitter {
   }
 
   ClusterClient clusterClient();
+
+  default LargeLimits large() {
+    return clusterClient().large();
+  }
 
   /** The groups for commands without keys, ascending. Must not be modified. */
   default int[] groups() {

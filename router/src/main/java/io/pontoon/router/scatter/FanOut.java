@@ -203,7 +203,7 @@ public final class FanOut {
   }
 
   private void answer(ReplySink sink) {
-    byte[] reply = writer.toBytes();
+    byte[] reply = writer.take();
     sink.onReply(reply, 0, reply.length);
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayList;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ScatterGather {
+  /** Replies up to this total size are combined whatever the router's heap is. */
+  private static final int SMALL_BYTES_MAX = 16 << 20;
+
   private final List<Part> parts = new ArrayList<>();
   private Runnable finish = () -> {};
 
@@ -33,6 +37,7 @@ public final class ScatterGather {
   private @Nullable Failure failure;
   private boolean moved;
   private boolean wrote;
+  private long readBytes;
 
   /** If a part is not executed because slots have moved, {@code again} runs instead of an error. */
   public ScatterGather restartWhenMoved(Runnable again) {
@@ -136,6 +141,11 @@ public final class ScatterGather {
         submitter.answered();
       }
       settle();
+      Failure tooLarge = count(length);
+      if (tooLarge != null) {
+        failed(tooLarge);
+        return;
+      }
       Failure error = length == 0 ? null : Failure.in(from, offset);
       reply = Arrays.copyOfRange(from, offset, offset + length);
       if (error != null) {
@@ -145,6 +155,18 @@ public final class ScatterGather {
         observer.accept(reply);
         missing.run();
       }
+    }
+
+    /** Each part of a read may fit the heap, although the combined reply does not. */
+    private @Nullable Failure count(int length) {
+      if (submitter == null || writtenGroup != NO_WRITE) {
+        return null;
+      }
+      readBytes += length;
+      long heap = readBytes * LargeLimits.COPIES;
+      return readBytes <= SMALL_BYTES_MAX || submitter.large().couldTake(heap)
+          ? null
+          : Failure.of(submitter.large().refusal(heap));
     }
 
     @Override

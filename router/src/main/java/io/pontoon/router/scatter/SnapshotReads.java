@@ -109,7 +109,7 @@ public final class SnapshotReads {
           parts
               .replies()
               .write(compound.isTransaction(spec), null, writer.protocol(session.resp3()));
-          byte[] reply = writer.toBytes();
+          byte[] reply = writer.take();
           sink.onReply(reply, 0, reply.length);
         },
         sink::onError);

@@ -8,6 +8,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +36,11 @@ class ScatterGatherTest {
 
         @Override
         public void settled(int group) {}
+
+        @Override
+        public LargeLimits large() {
+          return new LargeLimits(LargeLimits.PIECE_BYTES, 128 << 20);
+        }
 
         @Override
         public ClusterClient clusterClient() {
@@ -98,6 +104,19 @@ class ScatterGatherTest {
     parts.get(0).onReply(OK, 0, OK.length);
     parts.get(1).onError(Failure.of(DOWN));
     assertEquals(List.of(DOWN), said);
+  }
+
+  @Test
+  void aReadIsRefusedIfOnlyItsPartsFitTheHeap() {
+    byte[] reply = Arrays.copyOf(OK, 10 << 20);
+    ask("mget");
+    parts.forEach(part -> part.onReply(reply, 0, 9 << 20));
+    assertEquals(List.of("+OK\r\n"), said);
+    parts.clear();
+    ask("mget");
+    parts.forEach(part -> part.onReply(reply, 0, reply.length));
+    assertEquals(2, said.size());
+    assertTrue(said.getLast().startsWith("OOM "), said.getLast());
   }
 
   private int begun;

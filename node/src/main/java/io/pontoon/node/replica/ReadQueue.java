@@ -118,7 +118,9 @@ final class ReadQueue {
       set.counts = Arrays.copyOf(set.counts, set.batches * 2);
     }
     commands.readBytes(set.bytes, set.length, bytes);
-    machine.check(new EncodedCommands(set.bytes, set.length, set.length + bytes, count));
+    EncodedCommands reads = new EncodedCommands(set.bytes, set.length, set.length + bytes, count);
+    machine.check(reads);
+    machine.expectReads(reads);
     set.length += bytes;
     set.ends[set.batches] = set.length;
     set.counts[set.batches++] = count;

@@ -35,6 +35,7 @@ final class ColdSweep {
   private final long[] sample = new long[ColdTier.LEVELS];
   private long position;
   private int cutoff;
+  private boolean hasSparseFiles;
   private long visited;
 
   // The entries that the next write takes, and the total length of their values.
@@ -57,6 +58,7 @@ final class ColdSweep {
    */
   void run(long bytes, long entries, int lowestLevel) {
     cutoff = lowestLevel;
+    hasSparseFiles = values.collectableBytes() > 0;
     visited = 0;
     long written = 0;
     long visitsMax = Math.min(entries, values.entries());
@@ -84,7 +86,7 @@ final class ColdSweep {
     keyspace.effort().report(STEPS_OF_ENTRY);
     long cell = arena.address(entry);
     if (Cell.isStub(cell)) {
-      if (values.isInSparseFile(cell)) {
+      if (hasSparseFiles && values.isInSparseFile(cell)) {
         values.prefetch(cell);
         add(entry);
       }

@@ -34,8 +34,8 @@ public final class Sealer {
   private static final int SAMPLE_BYTES = 32 << 10;
 
   /**
-   * A sample must shrink by an eighth. The keys and lengths between incompressible values save a few
-   * percent, which is not worth most of the archiver's processor time.
+   * A sample must shrink by an eighth. The keys and lengths between incompressible values save a
+   * few percent, which is not worth most of the archiver's processor time.
    */
   private static final int DEFLATED_SAMPLE_BYTES_MAX = SAMPLE_BYTES - SAMPLE_BYTES / 8;
 

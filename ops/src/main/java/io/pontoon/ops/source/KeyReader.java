@@ -270,7 +270,8 @@ public final class KeyReader implements AutoCloseable {
     if (!again.isEmpty()) {
       knowsExpireTime = false; // before Redis 7.0
       List<byte[]> rest = again.stream().map(keys::get).toList();
-      dump(database, rest, bytesMax, (i, dump, expireAt) -> to.accept(again.get(i), dump, expireAt));
+      dump(
+          database, rest, bytesMax, (i, dump, expireAt) -> to.accept(again.get(i), dump, expireAt));
     }
   }
 

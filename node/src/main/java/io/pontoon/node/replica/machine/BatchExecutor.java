@@ -457,7 +457,7 @@ final class BatchExecutor {
     boolean stopped = true; // FOLLOWS on the first command is never satisfied
     for (int i = 0; i < batch.count() && replies.length() < maxReplyBytes; i++) {
       if (i % KeyPrefetch.KEYS_MAX == 0) {
-        prefetch.run(batch, at, batch.count() - i, execution.args());
+        prefetch.run(batch, at, i, maxReplyBytes != Integer.MAX_VALUE, execution.args());
       }
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
       timer.beforeCommand(spec);
@@ -521,6 +521,14 @@ final class BatchExecutor {
   private long commandSeed(long batchSeed, int place) {
     long stepped = batchSeed + place * 0x9e3779b97f4a7c15L;
     return session == 0 || state.settings.followsVersion10() ? mix(stepped) : stepped;
+  }
+
+  /** See {@link StateMachine#expectReads}. */
+  void expectReads(EncodedCommands reads) {
+    if (prefetch.hasColdValues()) {
+      prefetch.fromDisk(reads, reads.from(), execution.args());
+      execution.forgetArguments();
+    }
   }
 
   private void wakeBlocked() {

@@ -6,6 +6,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.store.ColdPrefetch;
 import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Tiering;
@@ -32,17 +33,23 @@ final class BatchPrefetch {
   }
 
   /**
-   * Covers up to {@link KeyPrefetch#KEYS_MAX} of the {@code left} commands that begin at {@code
-   * from}. It overwrites {@code args}.
+   * Covers up to {@link KeyPrefetch#KEYS_MAX} commands, from the one at position {@code place} and
+   * offset {@code from}. It overwrites {@code args}.
+   *
+   * @param isExpected whether {@link #fromDisk} has covered the first commands on their arrival
    */
-  void run(EncodedCommands batch, int from, int left, Args args) {
-    if (left >= COMMANDS_MIN) {
+  void run(EncodedCommands batch, int from, int place, boolean isExpected, Args args) {
+    if (batch.count() - place >= COMMANDS_MIN) {
       intoCache(batch, from, args);
     }
-    Tiering tiering = keyspace.tiering();
-    if (tiering != null && tiering.values().stubs() > 0) {
-      fromDisk(tiering, batch, from, left, args);
+    if (hasColdValues() && (place > 0 || !isExpected)) {
+      fromDisk(batch, from, args);
     }
+  }
+
+  boolean hasColdValues() {
+    Tiering tiering = keyspace.tiering();
+    return tiering != null && tiering.values().stubs() > 0;
   }
 
   /** Takes the first argument of each command, which is mostly its key. */
@@ -58,17 +65,18 @@ final class BatchPrefetch {
     keyspace.prefetch().load();
   }
 
-  private void fromDisk(Tiering tiering, EncodedCommands batch, int from, int left, Args args) {
+  /** Call it only if the keyspace {@link #hasColdValues}. */
+  void fromDisk(EncodedCommands batch, int from, Args args) {
+    ColdPrefetch values = keyspace.tiering().prefetch();
     byte[] bytes = batch.bytes();
     int at = from;
     for (int i = 0; i < KeyPrefetch.KEYS_MAX && at < batch.to(); i++) {
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
       at = CommandCodec.readArgs(bytes, at, batch.to(), args);
-      // A single read overlaps with nothing.
-      if (readsValues(spec) && (left > 1 || args.count() > 1) && spec.accepts(args.count())) {
+      if (readsValues(spec) && spec.accepts(args.count())) {
         keys.reset(spec, args);
         for (int key = 0; key < COLD_KEYS_MAX && keys.next(); key++) {
-          tiering.prefetch().key(bytes, args.offset(keys.index()), args.length(keys.index()));
+          values.key(bytes, args.offset(keys.index()), args.length(keys.index()));
         }
       }
     }

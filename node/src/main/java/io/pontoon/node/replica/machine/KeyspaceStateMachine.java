@@ -393,6 +393,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public void expectReads(EncodedCommands reads) {
+    executor.expectReads(reads);
+  }
+
+  @Override
   public Tiering tiering() {
     return keyspace.tiering();
   }

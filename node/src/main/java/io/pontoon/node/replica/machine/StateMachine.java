@@ -80,6 +80,9 @@ public interface StateMachine {
     return 0;
   }
 
+  /** Starts the disk reads for checked plain reads, so that those of a lane's groups overlap. */
+  default void expectReads(EncodedCommands reads) {}
+
   /** Null if no value can go cold. */
   default Tiering tiering() {
     return null;

@@ -45,7 +45,7 @@ final class Keys {
     Writer writer = Writer.extend(run, port, from, to, VALUE_BYTES).complete();
     double seconds = Run.seconds() - began;
     try (RespConnection connection = RespConnection.open(port)) {
-      for (int key = 0; key < to; key += Math.ceilDiv(to, CHECKED_KEYS)) {
+      for (int key = from; key < to; key += Math.ceilDiv(to - from, CHECKED_KEYS)) {
         if (!Arrays.equals(writer.value(key), connection.ask("GET", Writer.key(key)).bytes())) {
           throw new IllegalStateException(Writer.key(key) + " has a wrong value");
         }

@@ -11,6 +11,7 @@
   <name>Pontoon :: ops</name>
 
   <dependencies>
+    <dependency><groupId>io.pontoon</groupId><artifactId>common</artifactId><classifier>sim</classifier><scope>test</scope></dependency>
     <dependency><groupId>io.pontoon</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.pontoon</groupId><artifactId>router</artifactId></dependency>
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>

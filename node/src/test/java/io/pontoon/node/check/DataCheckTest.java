@@ -19,6 +19,7 @@ import io.pontoon.node.wal.WalReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -109,15 +110,23 @@ class DataCheckTest {
     return group(DataCheck.run(data), needleGroup).log().lastIndex();
   }
 
+  /** Skips the files that the running node deletes meanwhile. */
   private static Path copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Path target = to.resolve(from.relativize(file).toString());
-        if (Files.isDirectory(file)) {
-          Files.createDirectories(target);
-        } else if (Files.exists(file)) {
-          Files.write(target, Files.readAllBytes(file));
-        }
+    Files.createDirectories(to);
+    List<Path> files;
+    try (Stream<Path> listed = Files.list(from)) {
+      files = listed.toList();
+    }
+    for (Path file : files) {
+      Path target = to.resolve(file.getFileName().toString());
+      if (Files.isDirectory(file)) {
+        copy(file, target);
+        continue;
+      }
+      try {
+        Files.write(target, Files.readAllBytes(file));
+      } catch (NoSuchFileException deleted) {
+        // A real copy would miss this file too.
       }
     }
     return to;

@@ -55,6 +55,7 @@ class ColdLargeValuesTest {
    *
    * @param worst commands that change or copy all of the value
    */
+  @SuppressWarnings("ArrayRecordComponent")
   record Shape(ValueType type, String groups, String fill, String... worst) {
     @Override
     public String toString() {

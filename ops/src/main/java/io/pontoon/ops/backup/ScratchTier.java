@@ -11,6 +11,7 @@ import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -58,7 +59,7 @@ public final class ScratchTier extends NodeTier {
     } catch (IOError failed) {
       throw new IOException(
           "cannot keep values in temporary files in %s: %s; name a directory with enough free space with --temp-dir"
-              .formatted(disk.describe(), failed.getCause().getMessage()),
+              .formatted(disk.describe(), Objects.requireNonNull(failed.getCause()).getMessage()),
           failed);
     }
   }

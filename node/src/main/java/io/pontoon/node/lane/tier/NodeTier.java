@@ -85,8 +85,10 @@ public class NodeTier implements ColdTier {
   }
 
   @Override
-  public synchronized void report(TierUsage before, TierUsage after) {
-    usage = usage.replace(before, after);
+  public void report(TierUsage before, TierUsage after) {
+    synchronized (this) {
+      usage = usage.replace(before, after);
+    }
   }
 
   private double fill() {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Kvrocks implements AutoCloseable {
+  @SuppressWarnings("InlineFormatString")
   private static final String SETTINGS =
       """
       bind 127.0.0.1

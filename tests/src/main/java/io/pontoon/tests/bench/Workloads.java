@@ -5,6 +5,7 @@ import io.pontoon.tests.bench.cost.LaneWork;
 import io.pontoon.tests.bench.everyday.Everyday;
 import io.pontoon.tests.bench.harness.Workload;
 import io.pontoon.tests.bench.harness.Writer;
+import io.pontoon.tests.bench.stages.StageCosts;
 import io.pontoon.tests.bench.tiering.TieringWorkload;
 import java.util.List;
 import java.util.stream.Stream;
@@ -67,7 +68,9 @@ final class Workloads {
   private static final List<Workload> SINGLE =
       List.of(
           Figures.WORKLOAD,
+          StageCosts.WORKLOAD,
           PlainCommands.AGAINST_REDIS,
+          DurableWrites.WORKLOAD,
           PlainCommands.TLS,
           PlainCommands.USERS,
           Scripts.WORKLOAD,

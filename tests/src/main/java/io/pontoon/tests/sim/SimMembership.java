@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * longer come, by any way, is suspect and then dead, in the times that the settings name. So it
  * sees what happens to processes and links, in the world's own time.
  */
-final class SimMembership implements Membership {
+public final class SimMembership implements Membership {
   private static final String BEATS = "beats";
   private static final String FAREWELL = "farewell";
   private static final long MILLI = 1_000_000;
@@ -47,7 +47,7 @@ final class SimMembership implements Membership {
   private boolean over;
 
   /** Begins to take part, on this thread of its process. */
-  SimMembership(Setup setup, Scheduler loop) {
+  public SimMembership(Setup setup, Scheduler loop) {
     this.setup = setup;
     this.loop = loop;
     this.memberList = new MemberList(setup.self());

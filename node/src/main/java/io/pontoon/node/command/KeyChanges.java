@@ -347,9 +347,9 @@ public final class KeyChanges {
     if (keys.isEverything()) {
       blocked.awaited().forEach(key -> blocked.unlocked(key.array()));
     } else if (blocked.awaitsAnyKey()) {
-      for (ByteBuffer name : keys.names()) {
+      for (byte[] name : keys.names()) {
         for (int each = 0; each < Database.COUNT; each++) {
-          blocked.unlocked(Database.named(each, name.array()));
+          blocked.unlocked(Database.named(each, name));
         }
       }
     }

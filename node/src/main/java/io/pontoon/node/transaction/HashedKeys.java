@@ -1,7 +1,6 @@
 package io.pontoon.node.transaction;
 
 import io.pontoon.common.command.KeyHashes;
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,8 +14,7 @@ final class HashedKeys {
   private final CRC32C crc = new CRC32C();
   private int size;
 
-  /** {@code name} is a lock name; see {@link LockRequest#name}. */
-  void add(ByteBuffer name) {
+  void add(LockName name) {
     int hash = hash(name);
     if (!hashes.conflicts(hash)) {
       hashes.add(hash);
@@ -24,7 +22,7 @@ final class HashedKeys {
     }
   }
 
-  boolean contains(ByteBuffer name) {
+  boolean contains(LockName name) {
     return hashes.conflicts(hash(name));
   }
 
@@ -32,8 +30,7 @@ final class HashedKeys {
     return size;
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // each name wraps an entire array
-  private int hash(ByteBuffer name) {
-    return KeyHashes.access(crc, name.array(), name.position(), name.remaining(), true);
+  private int hash(LockName name) {
+    return KeyHashes.access(crc, name.array, name.offset, name.length, true);
   }
 }

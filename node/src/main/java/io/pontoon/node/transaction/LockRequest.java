@@ -2,11 +2,9 @@ package io.pontoon.node.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.ring.Database;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -21,7 +19,7 @@ public final class LockRequest {
   private static final byte[] JOURNAL = "open journal \u00ff".getBytes(StandardCharsets.ISO_8859_1);
 
   /** Whether the key is to be changed, by its name without a database. */
-  private final Map<ByteBuffer, Boolean> keys = LinkedHashMap.newLinkedHashMap(2);
+  private final Map<LockName, Boolean> keys = LinkedHashMap.newLinkedHashMap(2);
 
   private boolean everything;
 
@@ -37,28 +35,20 @@ public final class LockRequest {
     return request;
   }
 
-  /** The name under which a key is locked, in place. */
-  static ByteBuffer name(byte[] key, int offset, int length) {
-    int prefix = Database.prefixLength(key, offset, length);
-    return ByteBuffer.wrap(key, offset + prefix, length - prefix);
-  }
-
   /** Adds a key; one that is named again is changed if it is so in one place. */
   public void add(byte[] key, int offset, int length, boolean changes) {
-    ByteBuffer name = name(key, offset, length);
-    mayHaveOtherDatabases |= name.remaining() < length;
+    LockName name = LockName.ofKey(key, offset, length);
+    mayHaveOtherDatabases |= name.length < length;
     Boolean before = keys.get(name);
     if (before == null) {
-      byte[] own = new byte[name.remaining()];
-      name.get(own);
-      put(own, changes);
+      put(name.copy(), changes);
     } else if (changes && !before) {
       keys.replace(name, true);
     }
   }
 
-  private void put(byte[] name, boolean changes) {
-    keys.put(ByteBuffer.wrap(name), changes);
+  private void put(LockName name, boolean changes) {
+    keys.put(name, changes);
     bytes += name.length + 150;
   }
 
@@ -76,7 +66,7 @@ public final class LockRequest {
 
   /** Whether the key is among them. */
   public boolean covers(byte[] key, int offset, int length) {
-    return everything || keys.containsKey(name(key, offset, length));
+    return everything || keys.containsKey(LockName.ofKey(key, offset, length));
   }
 
   /** Adds the keys of another that are not here yet, and returns just these. */
@@ -86,14 +76,14 @@ public final class LockRequest {
     other.keys.forEach(
         (name, changes) -> {
           if (!keys.containsKey(name)) {
-            put(name.array(), changes);
-            added.put(name.array(), changes);
+            put(name, changes);
+            added.put(name, changes);
           }
         });
     return added;
   }
 
-  Map<ByteBuffer, Boolean> keys() {
+  Map<LockName, Boolean> keys() {
     return keys;
   }
 
@@ -102,9 +92,9 @@ public final class LockRequest {
     return mayHaveOtherDatabases;
   }
 
-  /** The names of the keys, each the whole of its array. */
-  public Collection<ByteBuffer> names() {
-    return keys.keySet();
+  /** The names of the keys, without a database. The arrays must not be changed. */
+  public List<byte[]> names() {
+    return keys.keySet().stream().map(name -> name.array).toList();
   }
 
   /** Whether it may change a key that {@code wanted} accepts by its name without a database. */
@@ -112,7 +102,7 @@ public final class LockRequest {
     return everything
         || hasJournal()
         || keys.entrySet().stream()
-            .anyMatch(key -> key.getValue() && wanted.test(key.getKey().array()));
+            .anyMatch(key -> key.getValue() && wanted.test(key.getKey().array));
   }
 
   /** Whether it is {@link #ofEverything}. */
@@ -128,9 +118,9 @@ public final class LockRequest {
   void write(ByteWriter to) {
     to.putByte(everything ? 1 : 0);
     to.putVarint(keys.size());
-    for (Map.Entry<ByteBuffer, Boolean> key : keys.entrySet()) {
+    for (Map.Entry<LockName, Boolean> key : keys.entrySet()) {
       to.putByte(key.getValue() ? 1 : 0);
-      to.putSized(key.getKey().array(), 0, key.getKey().limit());
+      to.putSized(key.getKey().array, 0, key.getKey().length);
     }
   }
 
@@ -141,10 +131,7 @@ public final class LockRequest {
     for (int left = from.nextLength(); left > 0; left--) {
       boolean changes = from.nextByte() != 0;
       int length = from.nextLength();
-      int at = from.skip(length);
-      byte[] own = new byte[length];
-      System.arraycopy(encoded, at, own, 0, length);
-      request.put(own, changes);
+      request.put(LockName.of(encoded, from.skip(length), length).copy(), changes);
     }
     return request;
   }

@@ -4,7 +4,6 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -48,7 +47,7 @@ public final class LockTable {
   /** {@code order}: counts up, so that earlier ones have the smaller number. */
   private record Waiter(long id, long order, LockRequest request) {}
 
-  private final Map<ByteBuffer, Lock> locks = new LinkedHashMap<>();
+  private final Map<LockName, Lock> locks = new LinkedHashMap<>();
 
   /** All that wait for keys, by id. */
   private final LinkedHashMap<Long, Waiter> waiters = new LinkedHashMap<>();
@@ -63,7 +62,7 @@ public final class LockTable {
   private final TreeSet<Long> holders = new TreeSet<>();
 
   /** Keys at which the next one's turn may have come. */
-  private final LinkedHashSet<ByteBuffer> freed = new LinkedHashSet<>();
+  private final LinkedHashSet<LockName> freed = new LinkedHashSet<>();
 
   /** Further keys of the open transaction; null without one, and so in every snapshot. */
   private @Nullable HashedKeys hashed;
@@ -92,7 +91,7 @@ public final class LockTable {
     if (holders.isEmpty()) {
       return false;
     }
-    Lock lock = locks.get(LockRequest.name(key, offset, length));
+    Lock lock = locks.get(LockName.ofKey(key, offset, length));
     return everythingHeld
         || lock != null && (lock.changing || lock.readers > 0)
         || isHeldToo(key, offset, length);
@@ -103,10 +102,9 @@ public final class LockTable {
    * here.
    */
   boolean holdsAny(int slot, PrefixRules rules) {
-    for (Map.Entry<ByteBuffer, Lock> each : locks.entrySet()) {
+    for (Map.Entry<LockName, Lock> each : locks.entrySet()) {
       Lock lock = each.getValue();
-      if ((lock.changing || lock.readers > 0)
-          && rules.slot(each.getKey().array(), 0, each.getKey().limit()) == slot) {
+      if ((lock.changing || lock.readers > 0) && rules.slot(each.getKey().array) == slot) {
         return true;
       }
     }
@@ -115,13 +113,13 @@ public final class LockTable {
 
   /** Whether anybody reads this key, and nobody changes it or waits to. */
   public boolean isOnlyRead(byte[] key, int offset, int length) {
-    Lock lock = locks.get(LockRequest.name(key, offset, length));
+    Lock lock = locks.get(LockName.ofKey(key, offset, length));
     return lock != null && lock.readers > 0 && lock.queue.isEmpty();
   }
 
-  /** Visits the keys that are locked or awaited. */
-  public void forEachKey(Consumer<ByteBuffer> visitor) {
-    locks.keySet().forEach(visitor);
+  /** Visits the names of the keys that are locked or awaited. The arrays must not be changed. */
+  public void forEachKey(Consumer<byte[]> visitor) {
+    locks.keySet().forEach(name -> visitor.accept(name.array));
   }
 
   /** Whether the test accepts the ID of any waiter. */
@@ -169,7 +167,7 @@ public final class LockTable {
 
   /** Whether a command that reads or changes this key has to wait, besides for all keys. */
   public boolean mustWait(byte[] key, int offset, int length, boolean changes) {
-    Lock lock = locks.get(LockRequest.name(key, offset, length));
+    Lock lock = locks.isEmpty() ? null : locks.get(LockName.ofKey(key, offset, length));
     return lock != null && (!lock.queue.isEmpty() || !lock.takes(changes))
         || isHeldToo(key, offset, length);
   }
@@ -183,7 +181,7 @@ public final class LockTable {
         || request.isEverything() && !(holders.isEmpty() && waiters.isEmpty())) {
       return true;
     }
-    for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {
+    for (Map.Entry<LockName, Boolean> key : request.keys().entrySet()) {
       Lock lock = locks.get(key.getKey());
       if (lock != null && (!lock.queue.isEmpty() || !lock.takes(key.getValue()))
           || isHeldToo(key.getKey())) {
@@ -211,7 +209,7 @@ public final class LockTable {
     noteDatabases(request);
     holders.add(number);
     everythingHeld |= request.isEverything();
-    for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {
+    for (Map.Entry<LockName, Boolean> key : request.keys().entrySet()) {
       Lock lock = locks.computeIfAbsent(key.getKey(), none -> new Lock());
       lock.changing |= key.getValue();
       lock.readers += key.getValue() ? 0 : 1;
@@ -222,7 +220,7 @@ public final class LockTable {
    * Gives one more key to the holder of {@code own} and the journal, ahead of those that wait for
    * it. Returns false if another holds it.
    */
-  boolean holdToo(LockRequest own, ByteBuffer name) {
+  boolean holdToo(LockRequest own, LockName name) {
     Lock lock = holders.size() == 1 ? null : locks.get(name);
     if (lock != null && !lock.takes(true)) {
       return own.keys().containsKey(name);
@@ -249,22 +247,20 @@ public final class LockTable {
 
   /** Whether {@link #holdToo} or {@link #imply} has given this key. */
   public boolean isHeldToo(byte[] key, int offset, int length) {
-    return (hashed != null && hashed.contains(LockRequest.name(key, offset, length)))
+    return (hashed != null && hashed.contains(LockName.ofKey(key, offset, length)))
         || (implied != null && implied.isHeld(key, offset, length, now));
   }
 
   /** A lock's name stands for its key in every database. */
-  private boolean isHeldToo(ByteBuffer name) {
+  private boolean isHeldToo(LockName name) {
     if (hashed != null && hashed.contains(name)) {
       return true;
     }
     if (implied == null) {
       return false;
     }
-    byte[] key = new byte[name.remaining()];
-    name.get(name.position(), key);
     for (int database = 0; database < Database.COUNT; database++) {
-      byte[] named = Database.named(database, key);
+      byte[] named = Database.named(database, name.array);
       if (implied.isHeld(named, 0, named.length, now)) {
         return true;
       }
@@ -288,7 +284,7 @@ public final class LockTable {
       implied = null;
       allFreed();
     }
-    for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {
+    for (Map.Entry<LockName, Boolean> key : request.keys().entrySet()) {
       Lock lock = locks.get(key.getKey());
       lock.changing &= !key.getValue();
       lock.readers -= key.getValue() ? 0 : 1;
@@ -301,7 +297,7 @@ public final class LockTable {
     waiters.values().forEach(waiter -> freed.addAll(waiter.request().keys().keySet()));
   }
 
-  private void left(ByteBuffer key, Lock lock) {
+  private void left(LockName key, Lock lock) {
     if (lock.isFree()) {
       locks.remove(key);
     } else {
@@ -322,7 +318,7 @@ public final class LockTable {
     if (request.isEverything()) {
       forEverything.add(waiter);
     }
-    for (ByteBuffer key : request.keys().keySet()) {
+    for (LockName key : request.keys().keySet()) {
       locks.computeIfAbsent(key, none -> new Lock()).queue.add(waiter);
     }
   }
@@ -348,7 +344,7 @@ public final class LockTable {
     if (forEverything.remove(waiter)) {
       allFreed();
     }
-    for (ByteBuffer key : waiter.request().keys().keySet()) {
+    for (LockName key : waiter.request().keys().keySet()) {
       Lock lock = locks.get(key);
       lock.queue.remove(waiter);
       left(key, lock);
@@ -370,7 +366,7 @@ public final class LockTable {
       return all.id();
     }
     while (!freed.isEmpty()) {
-      ByteBuffer key = freed.getFirst();
+      LockName key = freed.getFirst();
       Lock lock = locks.get(key);
       Waiter first = lock == null ? null : lock.queue.peek();
       if (first != null && isTurnOf(first)) {
@@ -387,7 +383,7 @@ public final class LockTable {
     if (everythingHeld || all != null && all.order() < waiter.order()) {
       return false;
     }
-    for (Map.Entry<ByteBuffer, Boolean> key : waiter.request().keys().entrySet()) {
+    for (Map.Entry<LockName, Boolean> key : waiter.request().keys().entrySet()) {
       Lock lock = locks.get(key.getKey());
       if (lock.queue.peek() != waiter || !lock.takes(key.getValue()) || isHeldToo(key.getKey())) {
         return false;

@@ -27,7 +27,7 @@ public final class RecentExpiries {
       deadlines = new long[CAPACITY];
     }
     forgotten = Math.max(forgotten, deadlines[next]);
-    hashes[next] = LockRequest.name(key, offset, length).hashCode();
+    hashes[next] = LockName.ofKey(key, offset, length).hashCode();
     deadlines[next] = deadline;
     latest = Math.max(latest, deadline);
     next = (next + 1) % CAPACITY;
@@ -38,7 +38,7 @@ public final class RecentExpiries {
   }
 
   public boolean mayHaveExpiredSince(byte[] key, int offset, int length, long time) {
-    int hash = LockRequest.name(key, offset, length).hashCode();
+    int hash = LockName.ofKey(key, offset, length).hashCode();
     for (int i = 0; i < hashes.length; i++) {
       if (hashes[i] == hash && deadlines[i] >= time) {
         return true;

@@ -4,7 +4,6 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.run.RecentChanges;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -342,7 +341,7 @@ public final class Transactions {
     }
     return keys.isEverything()
         || locks.heldToo() < LOCKED_KEYS_MAX
-            && locks.holdToo(keys, LockRequest.name(key, offset, length));
+            && locks.holdToo(keys, LockName.ofKey(key, offset, length));
   }
 
   /**
@@ -510,8 +509,8 @@ public final class Transactions {
     if (!keys.isEverything() && keys.hasJournal()) { // its transaction keeps all slots from leaving
       return closing.values().stream().anyMatch(since -> now - since < LEAVES_MILLIS);
     }
-    for (ByteBuffer name : keys.names()) {
-      Long since = closing.get(rules.get().slot(name.array(), 0, name.limit()));
+    for (byte[] name : keys.names()) {
+      Long since = closing.get(rules.get().slot(name));
       if (since != null && now - since < LEAVES_MILLIS) {
         return true;
       }

@@ -48,7 +48,8 @@ public final class LockedKeys {
     LockRequest request = new LockRequest();
     boolean ofPart = compound.isPart(spec);
     boolean changes = !ofPart || PartHeader.has(args, PartHeader.HOLDS | PartHeader.EXCLUSIVE);
-    addKeys(spec, args, changes, request);
+    KeyCursor keys = new KeyCursor();
+    addKeys(keys, spec, args, changes, request);
     if (compound.isInPlace(spec, args)) {
       request.addJournal();
     }
@@ -57,14 +58,14 @@ public final class LockedKeys {
       for (int i = compound.firstCommand(args); i < args.count(); i++) {
         int end = args.offset(i) + args.length(i);
         CommandCodec.readArgs(args.array(), args.offset(i), end, held);
-        addKeys(compound.command(args, i), held, true, request);
+        addKeys(keys, compound.command(args, i), held, true, request);
       }
     }
     return request;
   }
 
-  private static void addKeys(CommandSpec spec, Args args, boolean changes, LockRequest request) {
-    KeyCursor keys = new KeyCursor();
+  private static void addKeys(
+      KeyCursor keys, CommandSpec spec, Args args, boolean changes, LockRequest request) {
     for (keys.reset(spec, args); keys.next(); ) {
       request.add(
           args.array(),
@@ -160,7 +161,7 @@ public final class LockedKeys {
     }
     PrefixRules rules = x.keyspace.rules();
     BitSet locked = new BitSet();
-    x.transactions.locks().forEachKey(key -> locked.set(rules.slot(key.array(), 0, key.limit())));
+    x.transactions.locks().forEachKey(key -> locked.set(rules.slot(key)));
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
       if (locked.get(keys.slot(rules))) {

@@ -122,12 +122,11 @@ public final class RunState {
     int databases = lockTable.mayHaveOtherDatabases() ? Database.COUNT : 0;
     lockTable.forEachKey(
         key -> {
-          int from = key.arrayOffset() + key.position();
-          addLocked(key.array(), from, key.remaining());
+          addLocked(key, 0, key.length);
           // Before cluster version 9, reservations hash a key with its database prefix. A lock's
           // name has no prefix, so add the key for every database.
           for (int database = 0; database < databases; database++) {
-            byte[] name = Database.renamed(database, key.array(), from, key.remaining());
+            byte[] name = Database.renamed(database, key, 0, key.length);
             addLocked(name, 0, name.length);
           }
         });

@@ -201,9 +201,10 @@ final class ScoreTree {
     while (true) {
       long ahead = at;
       long passed = 0;
+      long step = at < end - KEY ? ScoredMembers.commonStep(at + KEY, end, KEY) : 0;
       for (int i = 0; i < ScoredMembers.STRIDE && ahead < end - KEY; i++) {
         passed += NativeMemory.getLong(ahead + ELEMENTS);
-        ahead = ScoredMembers.next(ahead + KEY, end);
+        ahead = step > 0 ? ahead + step : ScoredMembers.next(ahead + KEY, end);
       }
       if (ahead >= end) {
         return at;

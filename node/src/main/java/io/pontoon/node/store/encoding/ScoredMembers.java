@@ -91,11 +91,37 @@ public final class ScoredMembers {
 
   /** Where the member {@link #STRIDE} further on begins; the end when there are not so many. */
   private static long stride(long from, long end) {
+    long step = from < end ? commonStep(from, end, 0) : 0;
+    if (step > 0) {
+      return from + STRIDE * step;
+    }
     long at = from;
     for (int i = 0; i < STRIDE && at < end; i++) {
       at = next(at, end);
     }
     return at;
+  }
+
+  /**
+   * The distance between the next {@link #STRIDE} members if they all have the same layout, and 0
+   * otherwise. Each is followed by {@code gap} other bytes. A walk must wait for each member's
+   * length before it can read the next, whereas these reads do not depend on each other.
+   */
+  public static long commonStep(long from, long end, int gap) {
+    int scoreLength = Scores.length(from);
+    int length =
+        from + scoreLength < end ? NativeMemory.getByte(from + scoreLength) : PackedBuffer.LONG;
+    long step = scoreLength + 1L + length + gap;
+    if (length == PackedBuffer.LONG || from + STRIDE * step - gap > end) {
+      return 0;
+    }
+    for (int i = 1; i < STRIDE; i++) {
+      long at = from + i * step;
+      if (Scores.length(at) != scoreLength || NativeMemory.getByte(at + scoreLength) != length) {
+        return 0;
+      }
+    }
+    return step;
   }
 
   /**

@@ -30,6 +30,9 @@ final class SnapshotTaker {
   /** Blocks made in one cycle of the lane; each takes some tenths of a millisecond. */
   private static final int BLOCKS_A_CYCLE = 4;
 
+  /** A cycle makes no further block after this time, as when cold values come from the disk. */
+  private static final long CYCLE_NANOS = 1_000_000;
+
   private static final int TASKS_MAX = 8;
 
   /** How long to wait with the next snapshot after the disk was full. */
@@ -134,12 +137,16 @@ final class SnapshotTaker {
    * no snapshot is under way.
    */
   void pump(long now) {
+    long began = tasks.isEmpty() ? now : clock.monotonicNanos();
     for (int i = 0; i < BLOCKS_A_CYCLE && !tasks.isEmpty() && share.mayDraw(now); i++) {
       Task next = nextReady();
       if (next == null) {
         return;
       }
       make(next);
+      if (clock.monotonicNanos() - began > CYCLE_NANOS) {
+        return;
+      }
     }
   }
 

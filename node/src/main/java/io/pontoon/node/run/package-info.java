@@ -69,8 +69,7 @@
  * locked meanwhile. A node with one lane also waits up to 3 ms for the run's entries from the other
  * leaders, and syncs them together.
  *
- * <p>While a shared connection has a run in flight, the router leaves its new commands in the
- * socket. It reads them together when the run ends, or after at most 10 ms.
+ * <p>A run travels in one of these ways:
  *
  * <ul>
  *   <li>all for one group: in one log entry. Rounds: one through the log.

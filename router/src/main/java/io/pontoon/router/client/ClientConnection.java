@@ -65,9 +65,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   /** Whether its commands wait. */
   private boolean paused;
 
-  /** See {@link #pauseReads}; commands that were read already go on. */
-  private boolean readsPaused;
-
   /** From when on it is to end, in monotonic nanoseconds; 0: it may stay. */
   long endsFrom;
 
@@ -283,13 +280,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     chooseReading();
   }
 
-  @Override
-  public void pauseReads(boolean paused) {
-    readsPaused = paused;
-    readOn();
-  }
-
-  /** The array for its large command is there, or a pause of reads has begun or ended. */
+  /** The array for its large command is there. */
   void readOn() {
     if (!closing && !closed) {
       chooseReading();
@@ -311,7 +302,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         .config()
         .setAutoRead(
             !closing
-                && !readsPaused
                 && !gracefulClose.isInputEnded()
                 && !input.command().awaitsArray()
                 && (!paused || !takesReplies() || blocked.waiting() != null || isHeldAndSilent()));

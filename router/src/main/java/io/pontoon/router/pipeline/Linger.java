@@ -53,10 +53,8 @@ final class Linger {
   private long sentAt;
   private long runNanos;
   private int expected;
-  private boolean countsCallers;
   private boolean isWaiting;
   private long waits;
-  private long waitEnds;
   private int paused;
 
   Linger(RouterLoop loop, Runnable timedOut) {
@@ -83,7 +81,7 @@ final class Linger {
     paused = Math.max(0, paused - 1);
     boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
 
-    countsCallers = isShared && pays && paused == 0 && !isCheap(ended);
+    boolean countsCallers = isShared && pays && paused == 0 && !isCheap(ended);
     expected = countsCallers ? queued - run / 8 : 0;
     queuedAtStart = 0;
     runNanos = loop.now() - sentAt;
@@ -98,19 +96,6 @@ final class Linger {
     RouteTable routes = loop.clusterClient().table();
     return (ended.isJoint || (ended.isTransaction && routes.hasPackedLeaders()))
         && routes.owners().length <= PACKED_GROUPS_MAX;
-  }
-
-  /**
-   * Whether the run in flight has waited for callers before it was sent. The socket must then be
-   * read during the run, or the callers that missed the run could not be counted.
-   */
-  boolean countsCallers() {
-    return countsCallers;
-  }
-
-  /** The number of steps that the next run waits for. */
-  int expected() {
-    return expected;
   }
 
   /**
@@ -132,15 +117,9 @@ final class Linger {
     } else if (!isWaiting) {
       isWaiting = true;
       long wait = ++waits;
-      waitEnds = loop.now() + Math.clamp(runNanos, NANOS_MIN, NANOS_MAX);
-      loop.later(nanosLeft(), () -> expire(wait));
+      loop.later(Math.clamp(runNanos, NANOS_MIN, NANOS_MAX), () -> expire(wait));
     }
     return isWaiting;
-  }
-
-  /** The nanoseconds until the current wait for callers times out. */
-  long nanosLeft() {
-    return waitEnds - loop.now();
   }
 
   private void expire(long wait) {

@@ -30,7 +30,6 @@ final class Pipeline implements CommandQueue {
   final ArrayList<Step> steps = new ArrayList<>(0);
 
   final Linger linger;
-  private final ReadPause readPause;
   private final Pipelines pipelines;
   private long bytes;
 
@@ -68,7 +67,6 @@ final class Pipeline implements CommandQueue {
   Pipeline(Pipelines pipelines, ClientContext client) {
     this.pipelines = pipelines;
     this.client = client;
-    this.readPause = new ReadPause(client);
     this.linger = new Linger(client.loop(), () -> pipelines.schedule(this));
   }
 
@@ -82,8 +80,6 @@ final class Pipeline implements CommandQueue {
     count(step, 1);
     if (run == null) {
       pipelines.schedule(this);
-    } else if (!linger.countsCallers()) {
-      readPause.behind(run, steps.size(), bytes);
     }
   }
 
@@ -138,15 +134,7 @@ final class Pipeline implements CommandQueue {
 
   /** Whether the next run waits for more commands. If so, the pipeline is scheduled again. */
   boolean awaitsCommands() {
-    if (readPause.end()) {
-      client.loop().later(0, () -> pipelines.schedule(this));
-      return true;
-    }
-    if (!linger.waits(steps.size())) {
-      return false;
-    }
-    readPause.forCallers(linger.expected() - steps.size(), linger.nanosLeft());
-    return true;
+    return linger.waits(steps.size());
   }
 
   /**

@@ -15,9 +15,6 @@ public interface ClientTransport {
   /** Schedules the ready replies and pushes to be written at the end of this tick. */
   void flushSoon();
 
-  /** A hint to leave further commands unread for a moment, so that one read gets many. */
-  default void pauseReads(boolean paused) {}
-
   /**
    * Called when the client is no longer held, to dispatch its waiting commands if there is room.
    */

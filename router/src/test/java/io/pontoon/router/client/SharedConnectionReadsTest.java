@@ -6,13 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that commands which arrive one by one, while earlier commands of the connection are in
- * flight, stay in the socket until the router can forward them.
- */
+/** Tests commands that arrive one by one, while earlier ones of the connection are in flight. */
 class SharedConnectionReadsTest {
   private static final String INCR = "INCR n\r\n";
   private static final int CALLERS = 10;
@@ -30,34 +25,6 @@ class SharedConnectionReadsTest {
 
   private static String counts(int first, int last) {
     return IntStream.rangeClosed(first, last).mapToObj(":%d|"::formatted).collect(joining());
-  }
-
-  @Test
-  void theSocketIsReadAgainWhenTheRunEnds() {
-    sendBehindRun(20);
-    assertEquals(CALLERS - 1, client.unread());
-    world.answering(true);
-    assertEquals(counts(1, 20 + CALLERS), client.replies());
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {2, 200})
-  void shortRunsAndBulkLoadsDoNotPauseReads(int steps) {
-    // Warm up the connection first. It may have many commands in flight only after the router has
-    // seen that its replies are short.
-    assertEquals(counts(1, 1000), client.send(INCR.repeat(1000)).replies());
-    sendBehindRun(steps);
-    assertEquals(0, client.unread());
-  }
-
-  @Test
-  void aStalledRunDoesNotKeepTheSocketUnread() {
-    sendBehindRun(20);
-    for (int i = 0; i < CALLERS; i++) {
-      world.passMillis(10);
-      assertEquals("", client.replies());
-    }
-    assertEquals(0, client.unread());
   }
 
   @Test

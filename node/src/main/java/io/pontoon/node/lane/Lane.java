@@ -336,8 +336,12 @@ public final class Lane implements ReplicaHost {
       replica.time(now, wallMillis);
       replica.doWork();
       search.track(replica);
+      boolean mayHaveGrown = replica.takeMayHaveGrown();
+      if (mayHaveGrown) {
+        replicas.recount(replica);
+      }
       replicas.settle(replica);
-      buffers.settle(replica);
+      buffers.settle(replica, mayHaveGrown);
       backlogs.track(replica);
       batchTimer.track(replica);
     }

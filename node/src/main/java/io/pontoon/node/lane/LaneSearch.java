@@ -204,6 +204,7 @@ final class LaneSearch {
     for (Replica replica : waiting) {
       if (!replica.isClosed()) {
         lane.prepare(replica);
+        lane.replicas().recount(replica);
         lane.replicas().settle(replica);
       }
     }

@@ -13,7 +13,9 @@
  * <p>A lane usually holds leaders and followers. Before it syncs only its leaders' entries, it
  * polls its sockets up to three times within 0.3 ms, so that one sync also covers the entries that
  * other nodes send for the same pipeline. Followers acknowledge first and apply later; while a
- * leader of the lane waits for a commit, they postpone up to two entries.
+ * leader of the lane waits for a commit, they postpone up to two entries. A backlog of less than 4
+ * KiB waits for the next tick or read, so that a group's state is loaded into the CPU cache once
+ * for several entries.
  *
  * <h2>Batches for followers</h2>
  *

@@ -82,6 +82,9 @@ final class LocalReads implements BatchOrigin.Position {
 
   private boolean provesAhead;
 
+  /** Whether reads may have been queued since the last {@link #step}. */
+  private boolean hasNewReads;
+
   LocalReads(
       Replica replica, ReplicaConfig config, ReplicaHost host, RaftCore raft, Proposals proposals) {
     this.replica = replica;
@@ -142,6 +145,7 @@ final class LocalReads implements BatchOrigin.Position {
       return;
     }
     queueBytes = -1;
+    hasNewReads = true;
     ReadKind kind = kind(terms, batch.epoch());
     BatchOrigin batchOrigin = replica.origin(batch, sink);
     Status refusal = refusal(terms, kind, batch.length());
@@ -168,6 +172,7 @@ final class LocalReads implements BatchOrigin.Position {
       return;
     }
     queueBytes = -1;
+    hasNewReads = true;
     BatchOrigin origin =
         new BatchOrigin(new Proof(then), this, replica.group(), 0, epoch, false, -1);
     if (kind == null
@@ -283,6 +288,10 @@ final class LocalReads implements BatchOrigin.Position {
 
   /** Requests proof for the reads gathered in this cycle, or serves them when they need none. */
   void step() {
+    if (!hasNewReads && steppedHeld == lastHeld) {
+      return;
+    }
+    hasNewReads = false;
     for (ReadKind kind : KINDS) {
       ReadQueue queue = queues[kind.ordinal()];
       if (queue.hasOpen()) {
@@ -390,6 +399,7 @@ final class LocalReads implements BatchOrigin.Position {
       ReadKind kind, EncodedCommands commands, boolean locks, BatchOrigin batchOrigin) {
     StateMachine machine = replica.machine();
     long ahead = replica.unixAhead();
+    replica.runsReads();
     if (machine.read(commands, replica.stampNow(), ahead, locks, batchOrigin)) {
       return;
     }

@@ -73,6 +73,8 @@ public final class Replica {
   private long leaderCommit;
   private long leaderCommitTerm;
   private boolean closed;
+  private boolean hasRun = true;
+  private boolean hasRaftInput;
 
   /**
    * {@code restored}: what was recovered from disk, with the state in its state machine; {@code
@@ -292,6 +294,7 @@ public final class Replica {
    * later {@link #doWork}.
    */
   public void onClientBatch(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
+    hasRaftInput = true;
     if (batch.seq() != 0) {
       runs.add(batch, body, sink);
     } else if (batch.session() == ClientBatch.RESERVE) {
@@ -300,6 +303,23 @@ public final class Replica {
       catchUp(); // reads of level ALL rely on the commit index that this replica has acknowledged
       reads.add(batch, body, sink);
     }
+  }
+
+  /** Notes that the state machine executes reads, which may grow its buffers. */
+  void runsReads() {
+    hasRun = true;
+  }
+
+  /**
+   * False if the work since the last call was only replication, without the state machine. Its
+   * memory then need not be counted again, which would cost dozens of cache misses. A hibernating
+   * replica has no regular ticks, so it always counts.
+   */
+  public boolean takeMayHaveGrown() {
+    boolean may = hasRun || !hasRaftInput || raft.isAsleep();
+    hasRaftInput = false;
+    hasRun = false;
+    return may;
   }
 
   /** The keys, if a strong read routed by this slots epoch could count them at once; else null. */
@@ -352,6 +372,7 @@ public final class Replica {
    * if lost on the way: the leader sends them again.
    */
   public void onMessage(Message message) {
+    hasRaftInput = true;
     if (message instanceof Message.Append append) {
       onLeaderCommit(append.term(), append.commit());
     } else if (message instanceof Message.Commit commit) {
@@ -398,6 +419,7 @@ public final class Replica {
   /** The regular tick, a rare one during hibernation. Returns whether there may be work. */
   public boolean onTick() {
     catchUp();
+    hasRun = true;
     long stamp =
         stampNow(); // also at followers: so time continues correctly when this one becomes leader
     machine.evict(leads() ? host.evictionOf(this) : Eviction.NONE);
@@ -461,10 +483,12 @@ public final class Replica {
   }
 
   public void onBatchDue() {
+    hasRaftInput = true;
     raft.step(now, new Input.BatchDue());
   }
 
   public void onPersisted(long number) {
+    hasRaftInput = true;
     raft.step(now, new Input.Persisted(number));
   }
 
@@ -538,7 +562,7 @@ public final class Replica {
       slots.advance();
       rules.advance();
       // After a refusal the next entry would be refused too, and this loop would never end.
-      if (machine.isUrgent() && ready.refused().isEmpty()) {
+      if (leads() && machine.isUrgent() && ready.refused().isEmpty()) {
         housekeeping();
       }
       if (proposals.isDue() && proposals.mayPropose()) {
@@ -607,6 +631,14 @@ public final class Replica {
     return backlog.size() > 0;
   }
 
+  /**
+   * Whether the backlog should not wait for the next tick. A hibernating replica has no regular
+   * ticks, and the meta group's entries change the cluster map.
+   */
+  public boolean hasDueBacklog() {
+    return hasBacklog() && (backlog.isDue() || raft.isAsleep() || group() == GroupInfo.META);
+  }
+
   /** How many committed entries wait for {@link #catchUp}. */
   public int backlog() {
     return backlog.size();
@@ -634,6 +666,7 @@ public final class Replica {
 
   private void apply(Entry entry) {
     assert entry.index() == appliedIndex + 1 : "entry " + entry.index() + " after " + appliedIndex;
+    hasRun = true;
     appliedIndex = entry.index();
     appliedTerm = entry.term();
     switch (entry.kind()) {
@@ -656,6 +689,7 @@ public final class Replica {
 
   private void install(Ready.Snapshot snapshot) {
     backlog.clear(); // the snapshot contains these entries
+    hasRun = true;
     StateMachine old = machine;
     machine = snapshots.install(new SnapshotId(group(), snapshot.index(), snapshot.term()));
     slots.follow(machine);

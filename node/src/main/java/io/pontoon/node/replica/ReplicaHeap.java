@@ -11,6 +11,7 @@ public final class ReplicaHeap {
   private final RaftCore raft;
   private final Proposals proposals;
   private final LocalReads reads;
+  private long machineBytes;
 
   ReplicaHeap(
       Replica replica, ReplicaHost host, RaftCore raft, Proposals proposals, LocalReads reads) {
@@ -28,7 +29,12 @@ public final class ReplicaHeap {
         + replica.runs().parkedBytes()
         + reads.heapBytes()
         + replica.effects().bytes()
-        + replica.machine().bufferBytes();
+        + machineBytes;
+  }
+
+  /** Updates the state machine's share of {@link #transientBytes}. */
+  public void measureMachine() {
+    machineBytes = replica.machine().bufferBytes();
   }
 
   boolean admits(int batchBytes) {

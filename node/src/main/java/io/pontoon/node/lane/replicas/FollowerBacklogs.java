@@ -19,9 +19,9 @@ public final class FollowerBacklogs {
   private final LinkedHashSet<Replica> committing = new LinkedHashSet<>();
   private boolean isLong;
 
-  /** Tracks a replica that has a backlog. Called after the replica's work. */
+  /** Tracks a replica whose backlog is due. Called after the replica's work. */
   public void track(Replica replica) {
-    if (replica.hasBacklog()) {
+    if (replica.hasDueBacklog()) {
       behind.add(replica);
       isLong |= replica.backlog() > POSTPONED_MAX;
     }

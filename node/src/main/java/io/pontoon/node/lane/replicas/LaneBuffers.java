@@ -53,9 +53,17 @@ public final class LaneBuffers {
     count(replica.group(), 0, 0, 0);
   }
 
-  /** Updates a replica's count after its work in this cycle. */
-  public void settle(Replica replica) {
-    count(replica);
+  /**
+   * Updates a replica's count after its work in this cycle. Its state machine is asked only if it
+   * {@linkplain Replica#takeMayHaveGrown may have grown}.
+   */
+  public void settle(Replica replica, boolean mayHaveGrown) {
+    int group = replica.group();
+    if (mayHaveGrown) {
+      count(replica);
+    } else {
+      count(group, replica.heap().transientBytes(), stateOf[group], uploadsOf[group]);
+    }
     if (isTight() && transientOf[replica.group()] > keptBytes()) {
       shrinkLog(replica);
       count(replica);
@@ -139,6 +147,7 @@ public final class LaneBuffers {
   }
 
   private void count(Replica replica) {
+    replica.heap().measureMachine();
     count(
         replica.group(),
         replica.heap().transientBytes(),

@@ -49,6 +49,7 @@ public final class LaneReplicas {
     byGroup[group] = replica;
     active = Arrays.copyOf(active, Math.max(active.length, replicas.size()));
     awake = Arrays.copyOf(awake, Math.max(awake.length, replicas.size()));
+    recount(replica);
     settle(replica);
   }
 
@@ -127,9 +128,8 @@ public final class LaneReplicas {
     return replica;
   }
 
-  /** The replica has done its work: updates whether it hibernates and how much memory it uses. */
+  /** The replica has done its work: updates whether it hibernates. */
   public void settle(Replica replica) {
-    recount(replica);
     if (replica.isAsleep() != awakeAt[replica.group()] < 0) {
       if (replica.isAsleep()) {
         fallAsleep(replica.group());

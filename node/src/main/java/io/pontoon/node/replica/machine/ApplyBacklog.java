@@ -16,6 +16,9 @@ public final class ApplyBacklog {
   static final int ENTRIES_MAX = 16;
   private static final long BYTES_MAX = 1 << 20;
 
+  /** The size from which a follower applies its backlog before the next tick. */
+  private static final long DUE_BYTES = 4 << 10;
+
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private long bytes;
 
@@ -42,6 +45,14 @@ public final class ApplyBacklog {
 
   public int size() {
     return entries.size();
+  }
+
+  /**
+   * Whether the backlog is large enough to be applied on its own. A lane with many groups has a few
+   * commands for each, and loading a group's state into the CPU cache costs more than they do.
+   */
+  public boolean isDue() {
+    return bytes >= DUE_BYTES;
   }
 
   /** Whether the backlog exceeds its limits, so that its entries must be applied now. */

@@ -99,6 +99,34 @@ class ApplyBacklogTest {
     assertEquals(follower.raftStatus().commit(), follower.appliedIndex());
   }
 
+  @Test
+  void onlyALargeBacklogIsDueBeforeTheTick() {
+    write("set k a");
+    write("set k b");
+    assertTrue(follower.hasBacklog());
+    assertFalse(follower.hasDueBacklog());
+    write("set k " + "x".repeat(5000));
+    write("set k c");
+    assertTrue(follower.hasDueBacklog());
+  }
+
+  @Test
+  void memoryIsCountedAgainOnlyAfterTheStateMachineHasRun() {
+    write("set k a");
+    write("set k b");
+    follower.takeMayHaveGrown();
+    follower.onBatchDue();
+    assertFalse(follower.takeMayHaveGrown());
+    follower.onBatchDue();
+    follower.catchUp();
+    assertTrue(follower.takeMayHaveGrown());
+    get(Mode.INDEX);
+    assertTrue(follower.takeMayHaveGrown());
+    follower.onBatchDue();
+    follower.onTick();
+    assertTrue(follower.takeMayHaveGrown());
+  }
+
   /** Snapshots begin at a tick, so a follower must apply all its committed entries at each tick. */
   @Test
   void itCatchesUpAtATick() {

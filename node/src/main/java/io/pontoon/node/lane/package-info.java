@@ -28,6 +28,16 @@
  * <p>Rejected: a timer that waits for more commands, since the disk's latency is already the
  * batching window; lanes that take turns writing, which makes batches smaller.
  *
+ * <h2>The cost of many groups</h2>
+ *
+ * <p>With many groups, a cycle has few commands for each. Its time then goes to cache misses on
+ * each group's state, spread over hundreds of objects.
+ *
+ * <p>Rejected: one record for the entries of all groups in a cycle. Encoding, sending, storing and
+ * acknowledging them separately is only a tenth of the processor time with 24 groups. Also rejected
+ * is applying an entry while the disks sync. Even without the undo journal that it would need,
+ * applications ran at 0.96 to 1.06 of their rate, because the WAL then needs its own thread.
+ *
  * <h2>At a node's own client port</h2>
  *
  * <p>A node can serve cluster-aware clients directly: {@code ops} starts the router's code in the

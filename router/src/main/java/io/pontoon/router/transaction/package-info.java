@@ -9,6 +9,10 @@
  * <p>{@code FLUSHALL}, {@code FLUSHDB} and {@code SWAPDB} lock all keys and execute only at the
  * commit. With everything locked they cannot fail, and undoing them would be expensive.
  *
+ * <p>Rejected: executing a part once, instead of as a trial and again at the commit. Even without
+ * any undo, that made transactions over six groups only 8 % faster. A follower also needs the
+ * trial's replies, to answer a router that retries after a failover.
+ *
  * <h2>Two engines</h2>
  *
  * <p>The router has two transaction engines, which share the prepare round and the retries. {@code

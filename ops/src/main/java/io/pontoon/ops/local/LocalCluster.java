@@ -324,7 +324,7 @@ public final class LocalCluster {
         process.askToStop();
       }
       for (LocalProcess process : kind) {
-        process.stop();
+        process.awaitStop();
       }
     }
   }

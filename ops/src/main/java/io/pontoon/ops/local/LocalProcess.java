@@ -305,6 +305,11 @@ public final class LocalProcess implements Comparable<LocalProcess> {
   /** SIGTERM, and SIGKILL when that does not help in time. Does nothing when nothing runs. */
   public void stop() throws StartupException {
     askToStop();
+    awaitStop();
+  }
+
+  /** The rest of {@link #stop}. A second SIGTERM would end the process without closing anything. */
+  void awaitStop() throws StartupException {
     if (!ProcessWait.until(STOP_SECONDS, () -> handle().isEmpty())) {
       handle().ifPresent(ProcessHandle::destroyForcibly);
       if (!ProcessWait.until(STOP_SECONDS, () -> handle().isEmpty())) {

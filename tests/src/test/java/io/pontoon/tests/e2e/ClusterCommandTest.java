@@ -71,6 +71,10 @@ class ClusterCommandTest {
           List.of(pid(dir, "node1"), pid(dir, "node2"), pid(dir, "node4"), pid(dir, "router1"));
       cluster(launcher, "stop", "--dir", dir.toString());
       pids.forEach(pid -> assertFalse(Processes.alive(pid)));
+      for (String name : List.of("node1", "node2", "node4", "router1")) {
+        String log = Processes.read(dir.resolve(name).resolve("log"));
+        assertTrue(log.contains("\nstopped"), name + " has not stopped in order: " + log);
+      }
       cluster(launcher, "start", "--dir", dir.toString());
       try (RespConnection connection = RespConnection.open(port)) {
         assertEquals("1", connection.call("GET", "kept").text());

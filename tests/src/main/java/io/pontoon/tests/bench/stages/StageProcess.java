@@ -2,8 +2,11 @@ package io.pontoon.tests.bench.stages;
 
 import io.netty.buffer.ByteBufAllocator;
 import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -33,12 +36,14 @@ public final class StageProcess implements AutoCloseable {
     StageProcess process = new StageProcess(Path.of(arguments[0]), ByteBufAllocator.DEFAULT);
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    PrintWriter out =
+        new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       String[] words = line.split(" ", -1);
       OneThreadCluster.Costs costs =
           process.measure(
               Traffic.of(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-      System.out.printf(
+      out.printf(
           "%d %d %d %d%n",
           costs.routerNanos(), costs.leaderNanos(), costs.followerNanos(), costs.bytes());
     }

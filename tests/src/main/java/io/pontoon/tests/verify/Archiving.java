@@ -6,7 +6,6 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.Timeline;
-import io.pontoon.ops.local.LocalProcess;
 import io.pontoon.ops.objectstore.DirectoryStore;
 import io.pontoon.ops.objectstore.MasterKeys;
 import io.pontoon.ops.objectstore.Sealer;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +37,7 @@ final class Archiving implements AutoCloseable {
   private final Path archive;
   private final Path key;
   private final String router;
-  private final Process archiver;
+  private final Companion archiver;
 
   /** Starts the archiver, in its own subdirectory of the cluster's directory. */
   Archiving(Path dir, InetSocketAddress router, int seconds) throws IOException, StartupException {
@@ -49,20 +47,20 @@ final class Archiving implements AutoCloseable {
     this.router = router.getHostString() + ":" + router.getPort();
     String baseEvery = Math.max(1, seconds / BASES) + "s";
     this.archiver =
-        new ProcessBuilder(
-                withKey(
-                    "archive",
-                    "run",
-                    archive.toString(),
-                    "--server",
-                    this.router,
-                    "--archive.base-every",
-                    baseEvery))
-            .redirectErrorStream(true)
-            .redirectOutput(home.resolve("log").toFile())
-            .start();
-    // The watchdog finds processes by this file.
-    Files.writeString(home.resolve("pid"), archiver.pid() + "\n");
+        new Companion(
+            home,
+            withKey(
+                "archive",
+                "run",
+                url(),
+                "--server",
+                this.router,
+                "--archive.base-every",
+                baseEvery));
+  }
+
+  String url() {
+    return archive.toString();
   }
 
   private static String randomKey() {
@@ -80,10 +78,10 @@ final class Archiving implements AutoCloseable {
     try {
       Catalog catalog = awaitPointAfter(Clock.system().wallMillis());
       close();
-      Commands.run(withKey("archive", "verify", archive.toString(), "--replay"));
+      Commands.run(withKey("archive", "verify", url(), "--replay"));
       String dump = home.resolve("restored.rdb").toString();
-      Commands.run(withKey("restore", archive.toString(), "--out", dump));
-      Commands.run(pontoon("import", dump, "--compare-only", "--compare", "--to", router));
+      Commands.run(withKey("restore", url(), "--out", dump));
+      Commands.run(Commands.pontoon("import", dump, "--compare-only", "--compare", "--to", router));
       remark.accept(
           String.format(
               Locale.ROOT,
@@ -95,17 +93,12 @@ final class Archiving implements AutoCloseable {
     }
   }
 
-  private Catalog awaitPointAfter(long wallMillis) throws IOException, StartupException {
+  /** Waits until the archive can restore a point after this time. */
+  Catalog awaitPointAfter(long wallMillis) throws IOException, StartupException {
     Sealer sealer = Sealer.encrypting(MasterKeys.read(key), Randomness.system());
     long deadline = Clock.system().monotonicNanos() + CAUGHT_UP_WITHIN_SECONDS * 1_000_000_000L;
     while (Clock.system().monotonicNanos() - deadline < 0) {
-      if (!archiver.isAlive()) {
-        throw new IOException(
-            "the archiver ended with exit code "
-                + archiver.exitValue()
-                + "; see "
-                + home.resolve("log"));
-      }
+      archiver.requireRunning();
       for (Timeline timeline : Timeline.all(new DirectoryStore(archive), sealer)) {
         Catalog catalog = Catalog.read(timeline);
         if (catalog.ranges().stream().anyMatch(range -> restoresAfter(range, wallMillis))) {
@@ -114,29 +107,23 @@ final class Archiving implements AutoCloseable {
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
-    throw new IOException(
-        "no restorable point within " + CAUGHT_UP_WITHIN_SECONDS + " s after the last write");
+    throw new IOException("no restorable point within " + CAUGHT_UP_WITHIN_SECONDS + " s");
   }
 
   private static boolean restoresAfter(Range range, long wallMillis) {
     return !range.bases().isEmpty() && range.end() > wallMillis;
   }
 
-  private List<String> withKey(String... arguments) throws StartupException {
-    List<String> command = pontoon(arguments);
+  /** The command line of a verb that reads or writes the archive. */
+  List<String> withKey(String... arguments) throws StartupException {
+    List<String> command = Commands.pontoon(arguments);
     command.addAll(List.of("--archive.key-file", key.toString()));
-    return command;
-  }
-
-  private static List<String> pontoon(String... arguments) throws StartupException {
-    List<String> command = new ArrayList<>(List.of(LocalProcess.launcher()));
-    command.addAll(List.of(arguments));
     return command;
   }
 
   /** Kills the archiver, which must leave an intact archive at any moment. */
   @Override
   public void close() {
-    archiver.destroyForcibly().onExit().join();
+    archiver.close();
   }
 }

@@ -1,12 +1,22 @@
 package io.pontoon.tests.verify;
 
+import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.local.LocalProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Small programs of the system, run to their end. */
 final class Commands {
   private Commands() {}
+
+  /** The command line that runs this build's launcher with these arguments. */
+  static List<String> pontoon(String... arguments) throws StartupException {
+    List<String> command = new ArrayList<>(List.of(LocalProcess.launcher()));
+    command.addAll(List.of(arguments));
+    return command;
+  }
 
   /**
    * Runs it; returns what it said.

@@ -1,7 +1,6 @@
 package io.pontoon.tests.verify;
 
 import io.pontoon.common.config.NodeConfig;
-import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.tests.together.Spread;
@@ -16,9 +15,7 @@ import java.util.Set;
  * @param rate commands a second of all clients together; 0: as many as they can
  * @param namespaces whether the network is cut by network namespaces, where the system lets us
  * @param severalKeys where the keys lie that some clients more use together
- * @param autoShards whether the cluster starts with one group and splits by itself; {@code groups}
- *     then only divides the keys
- * @param archive whether the cluster is archived, and compared with its restore at the end
+ * @param features what else the run uses and checks
  * @param settings of nodes and routers, besides those that are made small here, so that what seldom
  *     happens happens often
  */
@@ -33,9 +30,20 @@ public record Plan(
     long seed,
     boolean namespaces,
     Spread severalKeys,
-    boolean autoShards,
-    boolean archive,
+    Set<Feature> features,
     Map<String, String> settings) {
+  /** The optional parts of a run. */
+  public enum Feature {
+    /** The cluster starts with one group and splits; {@code groups} then only divides the keys. */
+    AUTO_SHARDS,
+    /** The cluster is archived, and compared with its restore at the end. */
+    ARCHIVE,
+    /** A Redis follows a mirror of the archive, and is compared with the cluster at the end. */
+    MIRROR,
+    /** The nodes get more data than memory. */
+    COLD_VALUES
+  }
+
   /**
    * How long a router tries a command. Shorter than by default: who waits for one group asks none.
    */
@@ -88,26 +96,28 @@ public record Plan(
         seed,
         namespaces,
         Spread.NONE,
-        false,
-        false,
+        Set.of(),
         settings);
   }
 
   public Plan {
     kinds = Set.copyOf(kinds);
+    features = Set.copyOf(features);
     java.util.TreeMap<String, String> all = new java.util.TreeMap<>(SMALL);
     if (kinds.contains(Fault.Kind.MEMBER)) {
       all.putAll(HASTY);
     }
-    if (autoShards) {
-      all.put(PlacementConfig.GROUP_BYTES_MAX.name(), Long.toString(Growth.GROUP_BYTES));
-    }
+    all.putAll(Growth.settings(features));
     // A node with several lanes also runs all the code of a node with one.
     all.put(NodeConfig.LANES.name(), "2");
     // Pins leave few transactions that span groups, so they are tried with the other slot moves.
     all.put("placement.pins", kinds.contains(Fault.Kind.MEMBER) ? "auto" : "manual");
     all.putAll(settings);
     settings = java.util.Collections.unmodifiableMap(all);
+  }
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
   }
 
   /** How long a client of this run waits for a router, as {@link #ANSWER_MILLIS}. */

@@ -9,6 +9,7 @@ import io.pontoon.common.topology.SlotOwners;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,10 +83,13 @@ final class Proof {
       throws StartupException, IOException {
     ToIntFunction<String> groupOf = groupOf(plan);
     Keys keys = new Keys(plan.groups(), groupOf);
+    InetSocketAddress router = world.routers().getFirst();
     try (HistoryWriter writer = new HistoryWriter(history);
         Archiving archiving =
-            plan.archive() ? new Archiving(dir, world.routers().getFirst(), plan.seconds()) : null;
-        Growth growth = plan.autoShards() ? new Growth(world.routers(), plan.seconds()) : null) {
+            plan.has(Plan.Feature.ARCHIVE) ? new Archiving(dir, router, plan.seconds()) : null;
+        Mirroring mirroring =
+            plan.has(Plan.Feature.MIRROR) ? new Mirroring(dir, router, archiving) : null;
+        Growth growth = Growth.isNeededBy(plan) ? new Growth(world.routers(), plan) : null) {
       writer.nemesis("seed", Long.toString(plan.seed()));
       Clients clients = new Clients(world::routers, plan.answerMillis(), writer, keys);
       clients.start(plan.clients(), plan.rate(), random.split());
@@ -109,6 +113,9 @@ final class Proof {
       int unread = clients.readAll(READS_WITHIN_SECONDS);
       if (unread > 0) {
         objections.add(unread + " keys could not be read at the end");
+      }
+      if (mirroring != null) {
+        mirroring.judge(remarks::add, objections::add);
       }
       if (archiving != null) {
         archiving.judge(remarks::add, objections::add);

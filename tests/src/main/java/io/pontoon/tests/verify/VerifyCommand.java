@@ -119,6 +119,19 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   private boolean archive;
 
   @Option(
+      names = "--mirror",
+      description =
+          "Like --archive, and let a redis-server follow a mirror of the archive. At the end,"
+              + " compare that follower with the cluster. Needs Redis 7.0 or later on the PATH.")
+  private boolean mirror;
+
+  @Option(
+      names = "--cold-values",
+      description =
+          "Give the nodes tiering and little memory, add more data than fits, and read it back.")
+  private boolean coldValues;
+
+  @Option(
       names = "--seed",
       paramLabel = "S",
       description = "The random seed (default: a new one each time).")
@@ -184,8 +197,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
             seed == null ? Math.floorMod(Randomness.system().nextLong(), SEED_MAX) : seed,
             !noNamespaces,
             spread(),
-            autoShards,
-            archive,
+            features(),
             settings);
     try {
       Path home = dir == null ? Files.createTempDirectory("pontoon-verify-") : empty();
@@ -229,6 +241,23 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       }
     }
     return kinds;
+  }
+
+  private Set<Plan.Feature> features() {
+    Set<Plan.Feature> features = EnumSet.noneOf(Plan.Feature.class);
+    if (autoShards) {
+      features.add(Plan.Feature.AUTO_SHARDS);
+    }
+    if (archive || mirror) {
+      features.add(Plan.Feature.ARCHIVE);
+    }
+    if (mirror) {
+      features.add(Plan.Feature.MIRROR);
+    }
+    if (coldValues) {
+      features.add(Plan.Feature.COLD_VALUES);
+    }
+    return features;
   }
 
   private Spread spread() {

@@ -51,9 +51,9 @@ final class World implements AutoCloseable {
     this.changes =
         new Changes(
             routers,
-            plan.autoShards() ? 1 : plan.groups(),
+            plan.has(Plan.Feature.AUTO_SHARDS) ? 1 : plan.groups(),
             Math.min(COPIES, plan.nodes() + 1),
-            plan.autoShards());
+            plan.has(Plan.Feature.AUTO_SHARDS));
     cluster.nodes().forEach(node -> members.put(node.name(), new Member(node)));
     for (LocalProcess router : cluster.routers()) {
       members.put(router.name(), new Member(router));
@@ -126,7 +126,7 @@ final class World implements AutoCloseable {
   private static LocalCluster.Wanted wanted(Plan plan) {
     return new LocalCluster.Wanted(
         plan.nodes(),
-        plan.autoShards() ? null : plan.groups(),
+        plan.has(Plan.Feature.AUTO_SHARDS) ? null : plan.groups(),
         plan.routers(),
         0,
         0,
@@ -325,7 +325,7 @@ final class World implements AutoCloseable {
         }
         String data = process.home().resolve("data").toString();
         try {
-          Commands.run(List.of(LocalProcess.launcher(), "check", "--data", data));
+          Commands.run(Commands.pontoon("check", "--data", data));
           try (Stream<String> log = Files.lines(process.home().resolve("log"))) {
             log.filter(line -> line.contains("have different data"))
                 .findFirst()

@@ -10,7 +10,11 @@
  * <p>{@code --auto-shards} starts with one group, as a new cluster does, and adds 5 MB of keys that
  * split groups at 1 MB; a run without a split fails. {@code --archive} runs an archiver throughout.
  * At the end it replays every base, restores the last point, and compares that with the cluster,
- * key by key.
+ * key by key. {@code --mirror} does the same with a Redis that follows a mirror of that archive.
+ *
+ * <p>{@code --cold-values} makes those keys and groups eight times as large, and gives each node 16
+ * MB of memory and tiering. Each write of such a key is followed by a read of a random earlier one,
+ * and all are read at the end. A run fails if one differs, or if no cold value was read.
  *
  * <p>For keys whose replies fit no valid order, the report counts writes that were lost,
  * duplicated, or refused yet done, and reads that were stale or returned a value that nobody wrote.

@@ -3,6 +3,7 @@ package io.pontoon.tests.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.testing.RedisProcess;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,6 +140,31 @@ class VerifyCommandTest {
             "200",
             "--no-namespaces");
     run.says("splits that the controller began: ");
+    run.says("its restore equals the cluster");
+    run.ends("verdict: ok\n", 0);
+  }
+
+  @Tag("long")
+  @Test
+  void aClusterWithColdValuesEqualsItsFollower() {
+    RedisProcess.reasonToSkip().ifPresent(Assumptions::abort);
+    Ended run =
+        verify(
+            "--time",
+            "60",
+            "--nemesis",
+            "kill,pause",
+            "--auto-shards",
+            "--mirror",
+            "--cold-values",
+            "--clients",
+            "8",
+            "--rate",
+            "200",
+            "--no-namespaces");
+    run.says("added keys, all read back unchanged: ");
+    run.says("reads of cold values since the nodes last started: ");
+    run.says("its follower equals the cluster");
     run.says("its restore equals the cluster");
     run.ends("verdict: ok\n", 0);
   }

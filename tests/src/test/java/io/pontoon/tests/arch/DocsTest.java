@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -116,6 +117,21 @@ class DocsTest {
     String test =
         read("tests/src/test/java/io/pontoon/tests/container/TestcontainersRecipeTest.java");
     assertTrue(recipe.contains("@Test") && test.contains(recipe.replaceAll("(?m)^.", "  $0")));
+  }
+
+  @Test
+  void oneCommandMeasuresEverySectionOfThePerformancePage() {
+    Set<String> sections =
+        read("ops/docs/performance.md")
+            .lines()
+            .filter(line -> line.startsWith("## "))
+            .map(line -> line.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
+            .collect(Collectors.toCollection(TreeSet::new));
+    String script = read("ops/bench/manual.sh");
+    String listed = script.replaceFirst("(?s).*\\nsections=\\(([^)]*)\\).*", "$1");
+    assertEquals(sections, new TreeSet<>(List.of(listed.split("\\s+", -1))));
+    sections.removeIf(section -> script.contains("\n    " + section + ")"));
+    assertEquals(Set.of(), sections, "these sections have no command");
   }
 
   @Test

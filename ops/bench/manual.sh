@@ -1,0 +1,102 @@
+#!/usr/bin/env bash
+# Measures the figures of ops/docs/performance.md, section by section, in about four hours:
+#   ops/bench/manual.sh [OPTION]… [SECTION]…     all sections unless some are named
+#     --list              print the sections
+#     --before DIR        also compare the applications with the built checkout in DIR
+#     --modules DIR       a directory with redisbloom.so and redistimeseries.so, for the mirror's rows that need them
+#     --peers DIR         keep the other servers in DIR; missing ones are installed there from conda-forge
+# It prints each command and its output. A missed target does not stop it, but makes the exit code 1.
+# Needs a quiet Linux machine, root, 16 GB of memory, 70 GB of disk below $TMPDIR, micromamba, and what .ci/install --long installs.
+set -euo pipefail
+unset CDPATH
+
+# These are the anchors of the page's headings.
+sections=(applications single-commands json-and-bloom-filters newer-types everyday-use search continuous-backup the-mirror tiering
+  tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover a-thousand-nodes import)
+
+measure_section() {
+  case "$1" in
+    applications)
+      measure ops/bench/apps.sh --replicated --beside 6 --beside 24 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
+        --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set set-16 get-16
+      ;;
+    single-commands)
+      measure ops/bench/run figures
+      measure ops/bench/run durable-writes --redis "$(redis)"
+      ;;
+    json-and-bloom-filters) measure ops/bench/run documents ;;
+    newer-types)
+      measure ops/bench/run newer-types --rows array-reads,array-writes,sketches,ts-add,ts-range,vsim-f32 --warm-up 10 \
+        --redis "$(redis)" --postgres "$(peer postgres postgresql pgvector=0.8)"
+      measure ops/bench/run vector-filters --redis "$(redis)"
+      ;;
+    everyday-use) measure ops/bench/run everyday --rows 'ts-(add|get|info|madd|createrule|backfill).*' --jit 60 --warm-up 3 ;;
+    search)
+      measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5
+      measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
+      ;;
+    continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
+    the-mirror) measure ops/bench/run mirror --redis "$(redis)" ${modules:+--modules "$modules"} ;;
+    tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
+    tiering-at-scale)
+      measure ops/bench/run tiering --rows headline,linear
+      measure ops/bench/run tiering --rows memory --memory 256 --data 1280
+      ;;
+    long-scripts) measure ops/bench/large.sh script-scan script-bullmq script-calls ;;
+    large-values) measure ops/bench/large.sh --shards 1 value-sizes ;;
+    expensive-commands) measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" ;;
+    production-size) measure ops/bench/size.sh catch-up restart-large restart-small zone add-nodes add-groups ;;
+    memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
+    failover) measure ops/bench/run failover --kills 11 ;;
+    a-thousand-nodes) measure ops/pontoon simulate --scale 30,100,1000 ;;
+    import) measure ops/bench/run import --keys 1000000 ;;
+  esac
+}
+
+measure() {
+  printf '\n$ %s\n' "$*"
+  "$@" || status=1
+}
+
+# peer NAME PACKAGE…: prints the directory that has these packages.
+peer() {
+  [ -d "$peers/$1" ] || micromamba create -q -y -p "$peers/$1" -c conda-forge "${@:2}" >&2
+  echo "$peers/$1"
+}
+
+redis() { peer redis redis-server=8.8; }
+
+before="" modules="" peers="" status=0
+chosen=()
+while [ $# -gt 0 ]; do
+  case "$1" in
+    --list) printf '%s\n' "${sections[@]}"; exit 0 ;;
+    --before) before=$(realpath "$2"); shift 2 ;;
+    --modules) modules=$(realpath "$2"); shift 2 ;;
+    --peers) peers=$(realpath "$2"); shift 2 ;;
+    -h | --help) sed -n '2,9s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    *)
+      [[ " ${sections[*]} " == *" $1 "* ]] || { echo "unknown option or section $1; see --help and --list" >&2; exit 2; }
+      chosen+=("$1")
+      shift
+      ;;
+  esac
+done
+[ ${#chosen[@]} -gt 0 ] || chosen=("${sections[@]}")
+if [ -z "$peers" ]; then
+  peers=$(mktemp -d)
+  trap 'rm -rf "$peers"' EXIT
+  # Started by root, PostgreSQL runs as the user postgres.
+  chmod 755 "$peers"
+fi
+
+cd "$(dirname "$0")/../.."
+processor=$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | sort -u)
+echo "commit $(git describe --always --dirty --abbrev=8 2>/dev/null || echo unknown), $(nproc) processors: $processor"
+for section in "${chosen[@]}"; do
+  printf '\n## %s\n' "$section"
+  began=$SECONDS
+  measure_section "$section"
+  echo "($section took $((SECONDS - began)) s)"
+done
+exit "$status"

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * One directory of files. Names are plain (no separators); nothing here is durable until the call
@@ -27,6 +28,16 @@ public interface Disk extends Closeable {
 
   /** Deletes the file; it is no error when there is none. */
   void delete(String name) throws IOException;
+
+  /**
+   * Like {@link #delete}, but frees a large file in steps. A file system that discards freed blocks
+   * otherwise stalls all reads and syncs of the disk, for most of a second per gigabyte.
+   *
+   * @param isOpen is asked once the name is gone; a file that is still open keeps its content
+   */
+  default void deleteGradually(String name, BooleanSupplier isOpen) throws IOException {
+    delete(name);
+  }
 
   /**
    * Atomic; replaces what had the new name. Which name a crash leaves is open until {@link

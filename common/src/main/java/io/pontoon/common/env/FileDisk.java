@@ -6,16 +6,21 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A directory of the machine's file system. */
 final class FileDisk implements Disk {
   static final String LOCK_FILE = "LOCK";
+
+  /** The bytes that each step of {@link #deleteGradually} frees. */
+  private static final long FREED_BYTES = 2 << 20;
 
   private final Path directory;
   private final FileChannel lock; // null for a directory below a locked one
@@ -83,6 +88,33 @@ final class FileDisk implements Disk {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(resolve(name));
+  }
+
+  @Override
+  public void deleteGradually(String name, BooleanSupplier isOpen) throws IOException {
+    Path path = resolve(name);
+    if (!isLargeWithOneName(path)) {
+      delete(name);
+      return;
+    }
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      delete(name);
+      if (!isOpen.getAsBoolean()) {
+        syncDirectory(); // A crash must not leave a shortened file under the name.
+        for (long size = file.size() - FREED_BYTES; size > 0; size -= FREED_BYTES) {
+          file.truncate(size);
+        }
+      }
+    }
+  }
+
+  /** Truncating a file with a hard link, or through a symbolic one, would destroy a user's copy. */
+  private static boolean isLargeWithOneName(Path path) throws IOException {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+        && Files.isWritable(path)
+        && Files.size(path) > FREED_BYTES
+        && Files.getAttribute(path, "unix:nlink").equals(1);
   }
 
   @Override

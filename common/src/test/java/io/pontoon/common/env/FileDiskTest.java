@@ -33,6 +33,34 @@ class FileDiskTest {
     }
   }
 
+  @Test
+  void aGradualDeletionShortensOnlyAFileThatNobodyElseHas() throws IOException {
+    int size = 5 << 20;
+    try (Disk disk = Disk.lock(directory)) {
+      assertTrue(sizeAfterGradualDeletion(disk, size, false) < size / 2);
+      assertEquals(size, sizeAfterGradualDeletion(disk, size, true));
+
+      Path copy = Files.write(directory.resolve("copy"), new byte[size]);
+      Files.createLink(directory.resolve("hard"), copy);
+      disk.deleteGradually("hard", () -> false);
+      Files.createSymbolicLink(directory.resolve("symbolic"), copy);
+      disk.deleteGradually("symbolic", () -> false);
+      disk.deleteGradually("missing", () -> false);
+      assertEquals(size, Files.size(copy));
+      assertEquals(List.of("copy"), disk.list());
+    }
+  }
+
+  private static long sizeAfterGradualDeletion(Disk disk, int size, boolean isOpen)
+      throws IOException {
+    try (DiskFile file = disk.open("large")) {
+      file.allocate(size);
+      disk.deleteGradually("large", () -> isOpen);
+      assertFalse(disk.exists("large"));
+      return file.size();
+    }
+  }
+
   private static void filesAndNames(Disk disk) throws IOException {
     assertEquals(List.of(), disk.list());
     try (DiskFile file = disk.open("a")) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * A disk whose syncs take longer or fail, or on which there is no space: what lies inside the files
@@ -42,6 +43,11 @@ final class FaultyDisk implements Disk {
   @Override
   public void delete(String name) throws IOException {
     sound.delete(name);
+  }
+
+  @Override
+  public void deleteGradually(String name, BooleanSupplier isOpen) throws IOException {
+    sound.deleteGradually(name, isOpen);
   }
 
   @Override

@@ -16,6 +16,7 @@ public final class SnapshotReader implements Closeable {
   private final String path;
   private final SnapshotId id;
   private final DiskFile file;
+  private final Runnable onClose;
   private final long size;
   private final byte[] head; // header and metadata
   private final byte[] metadata;
@@ -39,7 +40,14 @@ public final class SnapshotReader implements Closeable {
   private long pieceAt;
 
   SnapshotReader(Disk disk, long clusterId, SnapshotId id, String name) throws IOException {
+    this(disk, clusterId, id, name, () -> {});
+  }
+
+  /** {@code onClose} runs at every {@link #close}, but not if this constructor fails. */
+  SnapshotReader(Disk disk, long clusterId, SnapshotId id, String name, Runnable onClose)
+      throws IOException {
     this.id = id;
+    this.onClose = onClose;
     path = disk.describe() + "/" + name;
     file = disk.open(name);
     boolean good = false;
@@ -198,6 +206,7 @@ public final class SnapshotReader implements Closeable {
 
   @Override
   public void close() throws IOException {
+    onClose.run();
     file.close();
   }
 

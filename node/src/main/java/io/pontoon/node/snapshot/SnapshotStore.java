@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The snapshots of a node's groups, one file each. A file has its name only once all of it is
@@ -31,6 +32,9 @@ public final class SnapshotStore {
 
   private final Disk disk;
   private final long clusterId;
+
+  /** The snapshot of each open reader, whose content must survive its deletion. */
+  private final Map<Object, SnapshotId> readers = new ConcurrentHashMap<>();
 
   private SnapshotStore(Disk disk, long clusterId) {
     this.disk = disk;
@@ -132,10 +136,18 @@ public final class SnapshotStore {
    * @throws SnapshotDamagedException naming the file
    */
   public SnapshotReader open(SnapshotId id) throws IOException {
-    if (!disk.exists(fileName(id))) {
-      throw new IOException("no snapshot " + disk.describe() + "/" + fileName(id));
+    // The entry precedes the open file, so a concurrent deletion either sees it or comes first.
+    Object token = new Object();
+    readers.put(token, id);
+    try {
+      if (!disk.exists(fileName(id))) {
+        throw new IOException("no snapshot " + disk.describe() + "/" + fileName(id));
+      }
+      return new SnapshotReader(disk, clusterId, id, fileName(id), () -> readers.remove(token));
+    } catch (IOException failed) {
+      readers.remove(token);
+      throw failed;
     }
-    return new SnapshotReader(disk, clusterId, id, fileName(id));
   }
 
   /** Is given a snapshot's content, block by block. */
@@ -184,7 +196,7 @@ public final class SnapshotStore {
   public void deleteBefore(int group, long index) throws IOException {
     for (SnapshotId id : list(group)) {
       if (id.index() < index) {
-        disk.delete(fileName(id));
+        disk.deleteGradually(fileName(id), () -> readers.containsValue(id));
       }
     }
     dropReceived(group, index, "");

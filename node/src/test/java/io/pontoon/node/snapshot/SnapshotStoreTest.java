@@ -40,6 +40,24 @@ class SnapshotStoreTest {
     return blocks;
   }
 
+  @Test
+  void aLargeSnapshotStaysReadableThroughItsDeletion(@TempDir Path directory) throws IOException {
+    try (Disk real = Disk.lock(directory)) {
+      List<byte[]> blocks = write(real, ID, 3 << 20, 3 << 20);
+      SnapshotStore store = SnapshotStore.open(real, 9);
+      try (SnapshotReader reader = store.open(ID)) {
+        SnapshotReader other = store.open(ID);
+        other.close();
+        other.close();
+        store.deleteBefore(ID.group(), Long.MAX_VALUE);
+        assertEquals(List.of(), store.list(ID.group()));
+        assertArrayEquals(blocks.get(0), reader.nextBlock());
+        assertArrayEquals(blocks.get(1), reader.nextBlock());
+        assertNull(reader.nextBlock());
+      }
+    }
+  }
+
   /** A snapshot as it was given to a taker. */
   private record Whole(SnapshotId id, byte[] metadata, List<byte[]> blocks) {
     void assertHolds(List<byte[]> expected) {

@@ -169,8 +169,9 @@ final class ClusterVariants {
               .and(
                   "    assert entry.index() == appliedIndex + 1 : \"entry \" + entry.index() + \""
                       + " after \" + appliedIndex;\n"
+                      + "    hasRun = true;\n"
                       + "    appliedIndex = entry.index();",
-                  "    appliedIndex = Math.max(appliedIndex, entry.index());")
+                  "    hasRun = true;\n    appliedIndex = Math.max(appliedIndex, entry.index());")
               .under("pause", 10),
           Variant.of(
                   "a failed sync is let pass",

@@ -291,10 +291,15 @@ public final class Lane implements ReplicaHost {
     try {
       work.run();
     } catch (RuntimeException | AssertionError | ColdReadError | InternalError broken) {
-      closed = true;
-      pause.endTurn();
-      parts.fatal().accept(new IllegalStateException("a lane has failed: " + broken, broken));
+      fail(broken);
     }
+  }
+
+  /** Stops the node. The lane executes nothing more, because an entry may be half applied. */
+  void fail(Throwable broken) {
+    closed = true;
+    pause.endTurn();
+    parts.fatal().accept(new IllegalStateException("a lane has failed: " + broken, broken));
   }
 
   private void tickThenWork() {

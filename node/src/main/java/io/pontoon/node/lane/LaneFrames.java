@@ -18,6 +18,7 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.batch.LongReplies;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.store.memory.ColdReadError;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -77,6 +78,15 @@ public final class LaneFrames {
     if (lane.isClosed()) {
       return; // A stopping node still reads its connections after it has freed its replicas.
     }
+    try {
+      dispatch(kind, body, router);
+    } catch (ColdReadError | InternalError unreadable) {
+      // A follower applies its backlog before a read, and may then fail to read a cold value.
+      lane.fail(unreadable);
+    }
+  }
+
+  private void dispatch(byte kind, ByteBuf body, ReplyOutbox.Router router) {
     switch (kind) {
       case Frame.CLIENT -> {
         if (router == null) {

@@ -49,6 +49,29 @@ final class ColdFaultsTest extends TierScenario {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void aFollowerStopsIfItsBacklogFailsBeforeARead(boolean flipsBits) {
+    startTiered(1);
+    fill();
+    SimNode leader = leader(1);
+    for (SimNode node : world.nodes().stream().filter(each -> each != leader).toList()) {
+      ProcessRun damaged = strike(node, flipsBits);
+      // Each write loads a value without changing it, and a steady stream of reads applies it.
+      var reader = client();
+      awaitAll(send(reader, router(2), "CONSISTENCY ANY"));
+      var writer = client();
+      for (int i = 0; i < KEYS && !damaged.isOver(); i++) {
+        send(writer, router(2), "SETRANGE k" + i + " 0 " + value(i).charAt(0));
+        for (int read = 0; read < 10; read++) {
+          send(reader, router(2), "EXISTS missing");
+          pass(MILLI / 4);
+        }
+      }
+      checkRepair(node, damaged);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void noSnapshotGetsADamagedValue(boolean flipsBits) {
     startTiered(1);
     fill();

@@ -57,7 +57,7 @@ public final class Run {
   }
 
   public List<Integer> numbers(String option) {
-    return Arrays.stream(text(option).strip().split(" +")).map(Integer::valueOf).toList();
+    return Arrays.stream(text(option).strip().split("[ ,]+")).map(Integer::valueOf).toList();
   }
 
   public boolean flag(String option) {

@@ -1,5 +1,6 @@
 package io.pontoon.common.rdb;
 
+import io.pontoon.common.codec.ByteWriter;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
@@ -255,8 +256,7 @@ public final class ValueWriter {
   private void reserve(long more) {
     long wanted = length + more;
     if (wanted > bytes.length) {
-      long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - 16);
-      bytes = Arrays.copyOf(bytes, Math.toIntExact(Math.max(wanted, doubled)));
+      bytes = Arrays.copyOf(bytes, ByteWriter.grownLength(bytes.length, Math.toIntExact(wanted)));
     }
   }
 }

@@ -247,6 +247,9 @@ public final class ClusterVersion {
   /** From here on a group that refuses a read for its linked keys names these keys. */
   public static final int REFUSED_WITH_LINKS = 10;
 
+  /** From here on a leader with a small heap lowers the limits on replies and working memory. */
+  public static final int SMALL_HEAP_LIMITS = 10;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

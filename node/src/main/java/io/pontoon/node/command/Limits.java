@@ -33,7 +33,11 @@ public record Limits(
     return sizes.isNone()
         ? this
         : new Limits(
-            sizes.stringMax(), transientMax, sizes.replyMax(), elementsMax, sizes.heapMax());
+            sizes.stringMax(),
+            Math.min(transientMax, sizes.transientMax()),
+            sizes.replyMax(),
+            elementsMax,
+            sizes.heapMax());
   }
 
   /** Length of a string in a RESTORE payload, which is uncompressed and copied on the heap. */

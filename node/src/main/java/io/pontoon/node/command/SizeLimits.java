@@ -32,7 +32,12 @@ public record SizeLimits(int stringMax, int replyMax, int heapMax, long uploadsM
    */
   static final int STRING_MIN = 64 << 20;
 
+  /** The lowest limit on a reply, except on a small heap from cluster version 10. */
   private static final int REPLY_MIN = 66 << 20;
+
+  /** A smaller heap cannot hold a reply of {@link #REPLY_MIN} while its buffer grows. */
+  private static final long SMALL_HEAP = 256 << 20;
+
   private static final int REPLY_MAX = 1 << 30;
 
   /** The limits for a node with this heap and this {@code memory.max}, which is 0 for none. */
@@ -40,9 +45,24 @@ public record SizeLimits(int stringMax, int replyMax, int heapMax, long uploadsM
     long half = dataMax == 0 ? Long.MAX_VALUE : dataMax / 2;
     return new SizeLimits(
         Math.clamp(half, STRING_MIN, STRING_MAX),
-        Math.clamp(heap / 4, REPLY_MIN, REPLY_MAX),
+        Math.clamp(heap / 4, heap < SMALL_HEAP ? 1 : REPLY_MIN, REPLY_MAX),
         Math.clamp(heap / 5 * 2, 1, UploadHeader.COMMAND_MAX),
         half);
+  }
+
+  /** These limits for a group whose replicas may not yet derive {@link #transientMax}. */
+  public SizeLimits beforeVersion10() {
+    return isNone() || replyMax >= REPLY_MIN
+        ? this
+        : new SizeLimits(stringMax, REPLY_MIN, heapMax, uploadsMax);
+  }
+
+  /**
+   * The heap that a command may use beside its reply, for example to sort. It exceeds the built-in
+   * limit unless the heap is small, so entries with earlier limits replay as they did.
+   */
+  int transientMax() {
+    return Math.max(replyMax / 2, replyMax + (replyMax - (64 << 20)) / 2);
   }
 
   public boolean isNone() {

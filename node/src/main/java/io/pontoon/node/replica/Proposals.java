@@ -7,6 +7,7 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.raft.Entry;
@@ -399,9 +400,13 @@ final class Proposals {
 
   /** Adds the limits that follow from this node's memory, so that all replicas apply the same. */
   private void addLimits() {
+    SizeLimits sizes =
+        replica.clusterVersion() >= ClusterVersion.SMALL_HEAP_LIMITS
+            ? host.sizeLimits()
+            : host.sizeLimits().beforeVersion10();
     if (replica.clusterVersion() >= ClusterVersion.LARGE_COMMANDS
-        && replica.machine().lacks(host.sizeLimits())) {
-      reads.addSizes(host.sizeLimits());
+        && replica.machine().lacks(sizes)) {
+      reads.addSizes(sizes);
       readers.add(null);
     }
     Allowance allowance = host.allowance(replica);

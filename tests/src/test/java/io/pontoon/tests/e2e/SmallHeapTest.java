@@ -1,0 +1,92 @@
+package io.pontoon.tests.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.harness.TestCluster;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node with the heap of a small container refuses a read that does not fit, and stays up. */
+@Tag("integration")
+@Tag("long")
+class SmallHeapTest {
+  private static final int ELEMENT_BYTES = 64 << 10;
+  private static final int ELEMENTS_PER_MIB = (1 << 20) / ELEMENT_BYTES;
+
+  /** These sizes are just below and above the limits of both heaps. */
+  private static final List<Integer> SIZES_MIB = List.of(15, 31, 63, 72);
+
+  private static final List<String> READS =
+      List.of(
+          "LRANGE list 0 -1",
+          "DUMP list",
+          "HGETALL hash",
+          "DUMP hash",
+          "XRANGE stream - +",
+          "DUMP stream",
+          "SMEMBERS set",
+          "ZRANGE zset 0 -1");
+
+  /** These commands hold all elements on the heap before they write their reply. */
+  private static final List<String> SORTING_READS = List.of("SORT list ALPHA", "ZUNION 1 zset");
+
+  @ParameterizedTest
+  @ValueSource(ints = {128, 256})
+  void wholeValuesAreReadOrRefused(int heapMib) {
+    try (TestCluster cluster = TestCluster.configured(1, 1, "--set=memory.max=1gb")) {
+      cluster.restart("node1", command -> withHeap(heapMib, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(1024, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        int elements = 0;
+        for (int sizeMib : SIZES_MIB) {
+          while (elements < sizeMib * ELEMENTS_PER_MIB) {
+            addToEach(client, elements++);
+          }
+          for (String read : READS) {
+            check(client, read, sizeMib < heapMib / 4);
+          }
+          for (String read : SORTING_READS) {
+            check(client, read, sizeMib < (heapMib == 128 ? 16 : 64));
+          }
+        }
+        assertEquals(elements, client.ask("ZUNIONSTORE", "copy", "1", "zset").number());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  /** The collector is the production one, because it decides how much of a heap is usable. */
+  private static List<String> withHeap(int heapMib, List<String> command) {
+    String script = "PONTOON_JAVA_OPTS=\"$PONTOON_JAVA_OPTS $0\" exec \"$@\"";
+    String options = "-XX:-UseSerialGC -XX:+UseZGC -Xmx" + heapMib + "m";
+    return Stream.concat(Stream.of("sh", "-c", script, options), command.stream()).toList();
+  }
+
+  private static void addToEach(RespConnection client, int number) {
+    String element = "%08d".formatted(number).repeat(ELEMENT_BYTES / 8);
+    client.ask("RPUSH", "list", element);
+    client.ask("HSET", "hash", "field" + number, element);
+    client.ask("XADD", "stream", "*", "field", element);
+    client.ask("SADD", "set", element);
+    client.ask("ZADD", "zset", "1", element);
+  }
+
+  private static void check(RespConnection client, String read, boolean fits) {
+    Reply reply = client.call(read.split(" ", -1));
+    if (fits) {
+      assertFalse(reply.isError(), () -> read + ": " + reply);
+    } else {
+      assertTrue(reply.isError(), read);
+      assertTrue(
+          reply.text().matches("ERR .*(exceeds|too large|too many).*"), () -> read + ": " + reply);
+    }
+  }
+}

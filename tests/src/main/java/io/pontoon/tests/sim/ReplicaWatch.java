@@ -209,7 +209,7 @@ final class ReplicaWatch {
 
   private void checkStructure() {
     isCheckDue = false;
-    if (replica.machine() instanceof KeyspaceStateMachine machine) {
+    if (!node.hasFailed() && replica.machine() instanceof KeyspaceStateMachine machine) {
       node.tiering().inspect(() -> checkStructure(machine.keyspace()));
     }
   }

@@ -188,9 +188,12 @@ public final class SimNode extends SimProcess {
     return tiering;
   }
 
-  /** Whether it has stopped by itself and is about to end, maybe in the middle of an entry. */
+  /**
+   * Whether it has stopped by itself or lost its power, and is about to end. Its memory may then
+   * hold half of an entry, because apply reads and writes cold files.
+   */
   boolean hasFailed() {
-    return distrusted;
+    return distrusted || (isUp() && processRun().isDark());
   }
 
   /** Null while it is down. */

@@ -322,10 +322,12 @@ public final class SimWorld {
     current = thread;
     try {
       boolean powered = run(work);
+      if (!powered) {
+        thread.processRun().goDark();
+      }
       // Also when the power went: what is on disk by then may be what nobody else has seen.
       thread.processRun().process().worked(thread);
       if (!powered) {
-        thread.processRun().goDark();
         later(() -> dieOf(thread.processRun()));
         return false;
       }

@@ -8,6 +8,7 @@ import io.pontoon.tests.sim.SimNode;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +69,27 @@ final class ColdFaultsTest extends TierScenario {
       }
       checkRepair(node, damaged);
     }
+  }
+
+  @Test
+  void aPowerCutWhileAnEntryWritesColdValuesLosesNothing() {
+    startTiered(1);
+    write(0, KEYS / 4);
+    world.watch().compareEveryEntry();
+    SimNode leader = leader(1);
+    SimNode node = world.nodes().stream().filter(each -> each != leader).findFirst().orElseThrow();
+    check("RPUSH {a}list " + (value(0) + " ").repeat(200).strip(), ":200");
+    for (int round = 1; round <= 12; round++) {
+      pass(SECOND);
+      ProcessRun cut = node.processRun();
+      node.disk().cutPowerAfter(3 * round);
+      while (!cut.isOver()) {
+        check("COPY {a}list {a}copy REPLACE", ":1");
+      }
+      await("the restart", () -> node.core() != null);
+    }
+    read(0, KEYS / 4);
+    audit();
   }
 
   @ParameterizedTest

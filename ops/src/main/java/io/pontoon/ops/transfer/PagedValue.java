@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class PagedValue {
 
   private final KeyReader reader;
   private final Key key;
+  private boolean hasFieldExpiry = true;
 
   PagedValue(KeyReader reader, Key key) {
     this.reader = reader;
@@ -123,17 +125,29 @@ final class PagedValue {
     if (page.isEmpty()) {
       return;
     }
-    List<Object> words = new ArrayList<>(List.of("FIELDS", page.size()));
-    page.forEach(field -> words.add(field.getFirst().bytes()));
-    List<Reply> deadlines = ask("HPEXPIRETIME", words.toArray()).parts();
+    List<Reply> deadlines = deadlines(page);
     for (int i = 0; i < page.size(); i++) {
-      long deadline = deadlines.get(i).number();
+      long deadline = deadlines.isEmpty() ? -1 : deadlines.get(i).number();
       if (deadline < 0) {
         to.field(page.get(i).getFirst().bytes(), page.get(i).getLast().bytes());
       } else {
         to.field(page.get(i).getFirst().bytes(), page.get(i).getLast().bytes(), deadline);
       }
     }
+  }
+
+  /** Empty if the server has no expiry of fields, as before Redis 7.4 and Valkey 9. */
+  private List<Reply> deadlines(List<List<Reply>> fields) {
+    if (hasFieldExpiry) {
+      List<byte[]> words = Words.of("HPEXPIRETIME", key.name(), "FIELDS", fields.size());
+      fields.forEach(field -> words.add(field.getFirst().bytes()));
+      Reply reply = send(words);
+      hasFieldExpiry = !reply.isError() || !reply.utf8().startsWith("ERR unknown command");
+      if (hasFieldExpiry) {
+        return checked(reply).parts();
+      }
+    }
+    return List.of();
   }
 
   private void stream(StreamVisitor to) {
@@ -143,13 +157,15 @@ final class PagedValue {
             to.entry(id[0], id[1], entry.getLast().parts().stream().map(Reply::bytes).toList()));
     Reply head = info("STREAM");
     long[] last = id(field(head, "last-generated-id"));
-    long[] deleted = id(field(head, "max-deleted-entry-id"));
-    to.head(last[0], last[1], deleted[0], deleted[1], field(head, "entries-added").number());
+    // Before Redis 7.0 a stream lacks these counters, and its dump is read with the same defaults.
+    long[] deleted = optional(head, "max-deleted-entry-id").map(PagedValue::id).orElse(new long[2]);
+    Reply added = optional(head, "entries-added").orElseGet(() -> field(head, "length"));
+    to.head(last[0], last[1], deleted[0], deleted[1], added.number());
     for (Reply group : info("GROUPS").parts()) {
       byte[] name = field(group, "name").bytes();
       long[] delivered = id(field(group, "last-delivered-id"));
-      Reply read = field(group, "entries-read");
-      to.group(name, delivered[0], delivered[1], read.isNil() ? -1 : read.number());
+      long read = optional(group, "entries-read").map(Reply::number).orElse(-1L);
+      to.group(name, delivered[0], delivered[1], read);
       for (Reply each : info("CONSUMERS", name).parts()) {
         byte[] consumer = field(each, "name").bytes();
         to.consumer(consumer, 0, 0);
@@ -176,7 +192,12 @@ final class PagedValue {
       if (page.size() < PAGE) {
         return;
       }
-      from = "(" + page.getLast().parts().getFirst().utf8();
+      // Redis 5 has no exclusive ranges.
+      long[] next = id(page.getLast().parts().getFirst());
+      if (++next[1] == 0 && ++next[0] == 0) {
+        return;
+      }
+      from = Long.toUnsignedString(next[0]) + "-" + Long.toUnsignedString(next[1]);
     }
   }
 
@@ -185,11 +206,15 @@ final class PagedValue {
   }
 
   private static Reply field(Reply pairs, String name) {
+    return optional(pairs, name).orElseThrow();
+  }
+
+  /** Empty if the field is missing or nil. */
+  private static Optional<Reply> optional(Reply pairs, String name) {
     return split(pairs, 2).stream()
-        .filter(pair -> pair.getFirst().utf8().equals(name))
-        .findFirst()
-        .orElseThrow()
-        .getLast();
+        .filter(pair -> pair.getFirst().utf8().equals(name) && !pair.getLast().isNil())
+        .map(List::getLast)
+        .findFirst();
   }
 
   private Reply info(String what, Object... rest) {
@@ -202,11 +227,18 @@ final class PagedValue {
 
   private Reply call(List<byte[]> words, Object... rest) {
     words.addAll(Words.of(rest));
+    return checked(send(words));
+  }
+
+  private Reply send(List<byte[]> words) {
     String[] command =
         words.stream()
             .map(word -> new String(word, StandardCharsets.ISO_8859_1))
             .toArray(String[]::new);
-    Reply reply = reader.call(key.database(), command);
+    return reader.call(key.database(), command);
+  }
+
+  private Reply checked(Reply reply) {
     if (reply.isError()) {
       throw new TransferException("cannot compare " + key + ": " + reply.utf8());
     }

@@ -1,6 +1,7 @@
 package io.pontoon.tests.transfer;
 
 import static io.pontoon.tests.transfer.RedisCluster.call;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,11 +11,15 @@ import io.pontoon.ops.transfer.FileImport;
 import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
 import io.pontoon.ops.transfer.key.TransferReport;
+import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
+import io.pontoon.tests.harness.Places;
+import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.TestSeed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -211,6 +216,52 @@ class ImportSourcesTest {
       call(redis, "SAVE");
       assertImported(dir.resolve("dump.rdb"), redis);
     }
+  }
+
+  /** Each value exceeds an eighth of the tool's heap, so both sides are read without DUMP. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void largeValuesAreComparedInPages(String release) {
+    try (RedisServer redis =
+            start(release, "--rdbcompression", "no", "--repl-diskless-sync-delay", "0");
+        RespConnection client = redis.connect()) {
+      for (int i = 1; i <= 1_200; i++) {
+        String element = "%08d".formatted(i).repeat(1_000);
+        client.ask("RPUSH", "list", element);
+        client.ask("HSET", "hash", "field" + i, element);
+        client.ask("SADD", "set", element);
+        client.ask("ZADD", "zset", Integer.toString(i), element);
+        // The first page of the stream ends at the highest sequence number.
+        client.ask("XADD", "stream", i + (i == 500 ? "-18446744073709551615" : "-0"), "f", element);
+      }
+      client.ask("XGROUP", "CREATE", "stream", "group", "0");
+      client.ask(
+          "XREADGROUP", "GROUP", "group", "worker", "COUNT", "700", "STREAMS", "stream", ">");
+
+      Processes.Ended imported = importWithSmallHeap(redis, "--until-caught-up");
+      assertEquals(0, imported.exit(), imported.text());
+      assertTrue(imported.text().contains("compared: 5 keys, all alike"), imported.text());
+
+      client.ask("HSET", "hash", "field600", "changed");
+      client.ask("XACK", "stream", "group", "501-0");
+      Processes.Ended compared = importWithSmallHeap(redis, "--compare-only");
+      assertEquals(1, compared.exit(), compared.text());
+      assertTrue(compared.text().contains("2 keys with another value"), compared.text());
+    }
+  }
+
+  private static Processes.Ended importWithSmallHeap(RedisServer source, String mode) {
+    String options = System.getenv().getOrDefault("PONTOON_JAVA_OPTS", "") + " -Xmx64m";
+    return Processes.run(
+        Await.PATIENCE,
+        Map.of("PONTOON_NO_BUILD", "1", "PONTOON_JAVA_OPTS", options),
+        new byte[0],
+        List.of(
+            Places.launcher().toString(),
+            "import",
+            "--from=127.0.0.1:" + source.port(),
+            "--server=127.0.0.1:" + pontoon.port(),
+            mode));
   }
 
   private static void assertImported(Path file, RedisServer redis) {

@@ -3,7 +3,6 @@
 #   ops/bench/manual.sh [OPTION]… [SECTION]…     all sections unless some are named
 #     --list              print the sections
 #     --before DIR        also compare the applications with the built checkout in DIR
-#     --modules DIR       a directory with redisbloom.so and redistimeseries.so, for the mirror's rows that need them
 #     --peers DIR         keep the other servers in DIR; missing ones are installed there from conda-forge
 # It prints each command and its output. A missed target does not stop it, but makes the exit code 1.
 # Needs a quiet Linux machine, root, 16 GB of memory, 70 GB of disk below $TMPDIR, micromamba, and what .ci/install --long installs.
@@ -36,7 +35,7 @@ measure_section() {
       measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
       ;;
     continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
-    the-mirror) measure ops/bench/run mirror --redis "$(redis)" ${modules:+--modules "$modules"} ;;
+    the-mirror) measure ops/bench/run mirror --rows sync,lag,memory,catch-up,jobs --redis "$(redis)" ;;
     tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
       measure ops/bench/run tiering --rows headline,linear
@@ -66,15 +65,14 @@ peer() {
 
 redis() { peer redis redis-server=8.8; }
 
-before="" modules="" peers="" status=0
+before="" peers="" status=0
 chosen=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --list) printf '%s\n' "${sections[@]}"; exit 0 ;;
     --before) before=$(realpath "$2"); shift 2 ;;
-    --modules) modules=$(realpath "$2"); shift 2 ;;
     --peers) peers=$(realpath "$2"); shift 2 ;;
-    -h | --help) sed -n '2,9s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -h | --help) sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *)
       [[ " ${sections[*]} " == *" $1 "* ]] || { echo "unknown option or section $1; see --help and --list" >&2; exit 2; }
       chosen+=("$1")

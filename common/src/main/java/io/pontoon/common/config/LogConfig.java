@@ -17,8 +17,8 @@ public final class LogConfig {
           "log-level",
           LEVELS,
           "info",
-          "the lowest severity that is logged; CONFIG SET loglevel overrides it for the whole"
-              + " cluster");
+          "the lowest severity that is logged; CONFIG SET loglevel overrides it on all nodes and"
+              + " routers");
   public static final Setting<Optional<LogLevel>> RAFT_LEVEL =
       Setting.of(
           "raft-log-level",

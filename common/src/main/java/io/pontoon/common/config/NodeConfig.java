@@ -280,8 +280,8 @@ public final class NodeConfig {
           "memory.max",
           size("0", "16tb"),
           "0",
-          "data size above which writes fail with OOM; 0: derived from the machine's or container's"
-              + " memory");
+          "data size above which writes fail with OOM or, with tiering, idle values move to disk;"
+              + " 0: derived from the machine's or container's memory");
   public static final Setting<Long> TIERING_DATA_MAX =
       Setting.of(
           "tiering.data-max",
@@ -301,8 +301,8 @@ public final class NodeConfig {
           "memory.policy",
           choice(EvictionPolicy.class, Map.of()),
           "noeviction",
-          "which keys are evicted above memory.max, as Redis's maxmemory-policy; the same at"
-              + " all nodes");
+          "which keys are evicted above memory.max or a tiered node's capacity, as Redis's"
+              + " maxmemory-policy; the same at all nodes");
   public static final Setting<Integer> MEMORY_SAMPLES =
       Setting.of(
           "memory.samples",

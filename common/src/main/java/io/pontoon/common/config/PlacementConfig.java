@@ -48,8 +48,8 @@ public final class PlacementConfig {
           ValueKind.size("1mb", "1024gb"),
           "4gb",
           "a group that uses more memory is split, if the CONFIG option auto-shards is on; unless"
-              + " it is given, an eighth of the smallest memory.max, at most 4gb, and at least 1gb"
-              + " while every node holds all data");
+              + " it is given, an eighth of the smallest memory.max or tiered capacity, at most"
+              + " 4gb, and at least 1gb while every node holds all data");
   public static final Setting<Integer> LANE_BUSY =
       Setting.of(
           "placement.lane-busy",

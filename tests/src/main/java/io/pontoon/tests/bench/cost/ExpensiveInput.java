@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,6 +19,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ExpensiveInput(char mark, String setup, String measured) {
   private static final List<String> LINES = lines();
+
+  /** Only the commands of Redis's modules have a dot in their names. */
+  private static final Pattern MODULE_COMMAND = Pattern.compile("\\b[A-Z]+\\.[A-Z]+\\b");
 
   static final List<ExpensiveInput> ALL =
       LINES.stream().filter(line -> !line.startsWith("@")).map(ExpensiveInput::parse).toList();
@@ -62,6 +66,13 @@ record ExpensiveInput(char mark, String setup, String measured) {
 
   boolean runsOnClusterByDefault() {
     return mark == '!' || needsCluster();
+  }
+
+  /** Whether a Redis without modules lacks a command of this case or of its fixtures. */
+  boolean needsModule() {
+    return MODULE_COMMAND
+        .matcher(this + " " + fixtures().stream().map(FIXTURES::get).toList())
+        .find();
   }
 
   /** The fixtures that this case uses. */

@@ -117,7 +117,7 @@ public final class LaneWaits {
         RespConnection connection = RespConnection.open(redis.port)) {
       Stage stage = new Stage(new Client(connection), run.number("elements"));
       for (ExpensiveInput input : inputs) {
-        if (!input.toString().matches(".*(JSON|BF|FT)\\..*")) { // these commands need Redis modules
+        if (!input.needsModule()) {
           results.put(input, execute(redis.port, connection, stage, input));
         }
       }
@@ -151,13 +151,15 @@ public final class LaneWaits {
       boolean subscribes = input.setup().startsWith("PSUBSCRIBE");
       List<List<String>> commands =
           subscribes ? stage.on(new Client(subscriber)).prepare(input) : stage.prepare(input);
+      String key = Template.TAG + "other";
+      // Followers execute the setup after the leader, and a write waits until they have done so.
+      other.ask("SET", key, "1");
       FutureTask<Result> task = new FutureTask<>(sender(connection, commands));
       Thread.ofPlatform().daemon().start(task);
       double longest = 0;
       String failure = "";
       for (int i = 0; !task.isDone(); i++) {
         double sent = Run.seconds();
-        String key = Template.TAG + "other";
         Reply reply = i % 2 == 0 ? other.call("SET", key, "1") : other.call("GET", key);
         longest = Math.max(longest, Run.seconds() - sent);
         failure =

@@ -21,6 +21,7 @@ measure_section() {
       ;;
     single-commands)
       measure ops/bench/run figures
+      measure ops/bench/run figures --set wal.fsync=everysec
       measure ops/bench/run durable-writes --redis "$(redis)"
       ;;
     json-and-bloom-filters) measure ops/bench/run documents ;;
@@ -35,10 +36,10 @@ measure_section() {
       measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
       ;;
     continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
-    the-mirror) measure ops/bench/run mirror --rows sync,lag,memory,catch-up,jobs --redis "$(redis)" ;;
+    the-mirror) measure ops/bench/run mirror --rows sync,lag,memory,catch-up,jobs --rate 5 --redis "$(redis)" ;;
     tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
-      measure ops/bench/run tiering --rows headline,linear
+      measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000
       measure ops/bench/run tiering --rows memory --memory 256 --data 1280
       ;;
     long-scripts) measure ops/bench/large.sh script-scan script-bullmq script-calls ;;

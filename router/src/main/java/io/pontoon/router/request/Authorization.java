@@ -189,6 +189,7 @@ public final class Authorization {
         || client.tracking() != null && permissions.check(tracking, new Args(), cursor) != null) {
       client.dismiss();
     } else if (blocked.waiting() != null
+        && blocked.waiting().hasKeys()
         && refusal(client, blocked.command(), blocked.args()) instanceof String refusal) {
       blocked.waiting().end(refusal);
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class BlockedClient {
   private static final byte[] NIL = {'*', '-', '1', '\r', '\n'};
 
-  /** A command that waits for its keys. */
+  /** A command that waits for its keys, or for replicas. */
   public interface Waiting {
     /** Another client has ended the wait; {@code text} is the error, null for nil. */
     void end(String text);
@@ -31,6 +31,11 @@ public final class BlockedClient {
 
     /** Whether it has found nothing, and waits at its groups. */
     boolean hasBlocked();
+
+    /** Whether it waits for keys, which its user may lose the right to. */
+    default boolean hasKeys() {
+      return true;
+    }
 
     /** Adds the keys for which it waits. */
     default void addTo(ClientCensus census) {}

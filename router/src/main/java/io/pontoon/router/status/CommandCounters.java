@@ -89,6 +89,9 @@ public final class CommandCounters {
   /** Written by the loop's thread only. */
   private volatile int blockedClients;
 
+  /** The clients that are blocked in WAIT or WAITAOF. Only the loop's thread changes it. */
+  private volatile int durableWaits;
+
   private volatile int pausedClients;
 
   private final Map<String, Long> errors = new ConcurrentHashMap<>();
@@ -128,13 +131,18 @@ public final class CommandCounters {
     }
   }
 
-  /** Clients of this loop that wait for a key, or for the end of CLIENT PAUSE. Any thread. */
+  /** Clients of this loop that wait for a key, replicas or the end of CLIENT PAUSE. Any thread. */
   public int blockedClients() {
-    return blockedClients + pausedClients;
+    return blockedClients + pausedClients + durableWaits;
   }
 
   public void pausedClients(int count) {
     pausedClients = count;
+  }
+
+  public void addDurableWaits(int change) {
+    int before = durableWaits;
+    durableWaits = before + change;
   }
 
   public void blockedClients(int count) {

@@ -181,6 +181,55 @@ class ConsistencyTest {
   }
 
   @Test
+  void waitDoesNotBlockInsideATransaction(TestCluster cluster) {
+    try (RespConnection connection = cluster.connect()) {
+      for (String words : List.of("MULTI", "SET waited 1", "WAIT 9 0", "WAITAOF 1 9 0")) {
+        say(connection, words);
+      }
+      List<Reply> replies = connection.call("EXEC").parts();
+      assertTrue(List.of(2L, 3L).contains(replies.get(1).number()), replies::toString);
+      assertEquals(2, replies.get(2).parts().size());
+    }
+  }
+
+  @Test
+  void aClientInWaitIsBlockedUntilItIsUnblockedOrLeaves(TestCluster cluster) {
+    try (RespConnection admin = cluster.connect()) {
+      String list;
+      try (RespConnection waiter = cluster.connect()) {
+        String id = say(waiter, "CLIENT ID");
+        list = "CLIENT LIST ID " + id;
+        say(waiter, "SET waited 1");
+        // This timeout overflows in nanoseconds.
+        blockIn(waiter, "WAIT 9 10000000000000", admin, list);
+        awaitBlockedClients(admin, 1);
+        // A change of users checks the rights of every blocked client.
+        assertEquals("OK", say(admin, "ACL SETUSER waited"));
+        assertEquals("1", say(admin, "ACL DELUSER waited"));
+        assertEquals("1", say(admin, "CLIENT UNBLOCK " + id));
+        assertTrue(List.of(2L, 3L).contains(waiter.read().number()));
+        blockIn(waiter, "WAITAOF 1 9 0", admin, list);
+        assertEquals("1", say(admin, "CLIENT UNBLOCK " + id + " ERROR"));
+        assertTrue(waiter.read().text().startsWith("UNBLOCKED"));
+        blockIn(waiter, "WAIT 9 0", admin, list);
+      }
+      Await.until("the client is gone", Await.PATIENCE, () -> say(admin, list).isEmpty());
+      awaitBlockedClients(admin, 0);
+    }
+  }
+
+  private static void awaitBlockedClients(RespConnection admin, int count) {
+    String field = "blocked_clients:" + count + "\r\n";
+    Await.until(field, Await.PATIENCE, () -> say(admin, "INFO clients").contains(field));
+  }
+
+  private static void blockIn(
+      RespConnection waiter, String words, RespConnection admin, String list) {
+    waiter.send(RespConnection.encode(List.of(words.split(" "))));
+    Await.until(words + " blocks", Await.PATIENCE, () -> say(admin, list).contains(" flags=b "));
+  }
+
+  @Test
   void whatIsKeptNearIsNoOlderThanItsBoundAndForgottenWhenWritten(TestCluster cluster) {
     try (RespConnection connection = cluster.connect()) {
       say(connection, "SET near 1");

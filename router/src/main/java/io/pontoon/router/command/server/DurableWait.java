@@ -13,6 +13,7 @@ import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.scatter.ScatterGather;
+import java.util.concurrent.TimeUnit;
 
 /**
  * {@code WAIT} and {@code WAITAOF}: asks the leaders of the groups that a client has written to on
@@ -20,7 +21,7 @@ import io.pontoon.router.scatter.ScatterGather;
  * https://redis.io/docs/latest/commands/wait/. An acknowledged write is always durable on a
  * majority; this is for more.
  */
-final class DurableWait {
+final class DurableWait implements BlockedClient.Waiting {
   private static final long AGAIN_NANOS = 5_000_000;
   private static final Args NOTHING = new Args();
 
@@ -34,11 +35,14 @@ final class DurableWait {
   private final boolean aof;
   private final long local;
   private final long replicas;
-  private final long until;
+  private final long began;
+  private final long timeoutNanos;
 
   private BlockedClient.Hold hold;
-  private long leastLocal;
+  private long leastLocal = 1;
   private long leastVoters;
+  private boolean isBlocked;
+  private boolean isAnswered;
 
   /**
    * @param aof whether it is WAITAOF, whose reply counts the leader and the others separately
@@ -59,7 +63,10 @@ final class DurableWait {
     this.aof = aof;
     this.local = local;
     this.replicas = replicas;
-    this.until = millis == 0 ? Long.MAX_VALUE : client.now() + millis * 1_000_000L;
+    this.began = client.now();
+    long asked = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+    // A command inside EXEC never blocks, as in Redis, so it reports the first count.
+    this.timeoutNanos = pendingReply.whole() == pendingReply ? asked : 0;
   }
 
   /** Blocks the connection until the reply. */
@@ -70,8 +77,6 @@ final class DurableWait {
 
   private void ask() {
     SessionIndexes written = client.state().written;
-    leastLocal = 1;
-    leastVoters = Long.MAX_VALUE;
     if (written.size() == 0) {
       nothingWritten();
       return;
@@ -116,6 +121,11 @@ final class DurableWait {
   }
 
   private void count(byte[][] replies) {
+    if (isAnswered) {
+      return;
+    }
+    leastLocal = 1;
+    leastVoters = Long.MAX_VALUE;
     for (byte[] reply : replies) {
       if (reply.length == 0 || ReplyScan.isError(reply, 0)) {
         leastLocal = 0;
@@ -127,19 +137,63 @@ final class DurableWait {
       leastLocal = Math.min(leastLocal, ReplyScan.number(reply, first));
       leastVoters = Math.min(leastVoters, ReplyScan.number(reply, ReplyScan.after(reply, first)));
     }
-    long left = until - client.now();
+    long left = timeoutNanos - (client.now() - began);
     boolean enough =
         aof ? leastLocal >= local && leastVoters - leastLocal >= replicas : leastVoters >= replicas;
     if (enough || left <= 0 || client.isClosed()) {
       answer();
     } else {
       client.loop().scheduler().schedule(this::again, Math.min(AGAIN_NANOS, left));
+      block();
+    }
+  }
+
+  /** Makes the client a blocked one, whose wait a disconnect or {@code CLIENT UNBLOCK} ends. */
+  private void block() {
+    if (!isBlocked && client.blocked().waiting() == null) {
+      isBlocked = true;
+      client.loop().counters().addDurableWaits(1);
+      client.blocked().await(this);
+      client.endWaitIfLeft();
     }
   }
 
   private void again() {
-    client.loop().wake();
-    ask();
+    if (!isAnswered) {
+      client.loop().wake();
+      ask();
+    }
+  }
+
+  @Override
+  public void end(String text) {
+    if (text == null) {
+      answer();
+    } else {
+      RespWriter reply = new RespWriter(64);
+      reply.error(text);
+      finish(reply);
+    }
+  }
+
+  @Override
+  public void left() {
+    // The next count ends the wait, because it finds the client closed.
+  }
+
+  @Override
+  public boolean isPop() {
+    return false;
+  }
+
+  @Override
+  public boolean hasBlocked() {
+    return true;
+  }
+
+  @Override
+  public boolean hasKeys() {
+    return false;
   }
 
   private void answer() {
@@ -155,8 +209,20 @@ final class DurableWait {
     } else {
       reply.integer(leastVoters);
     }
+    finish(reply);
+  }
+
+  private void finish(RespWriter reply) {
+    isAnswered = true;
+    if (isBlocked) {
+      client.loop().counters().addDurableWaits(-1);
+    }
     byte[] bytes = reply.toBytes();
-    client.answer(pendingReply, bytes, 0, bytes.length);
+    if (client.blocked().waiting() == this) {
+      client.blocked().answer(pendingReply, bytes, 0, bytes.length);
+    } else {
+      client.answer(pendingReply, bytes, 0, bytes.length);
+    }
     hold.releaseSoon();
   }
 }

@@ -63,6 +63,14 @@ public final class MetricsServer implements AutoCloseable {
     /** {@code authorization}: that header of the request; null when it has none. */
     boolean admits(String host, String authorization);
 
+    /**
+     * Whether a request without credentials would be admitted. A readiness probe is no attempt to
+     * read the metrics, so a refusal is not recorded.
+     */
+    default boolean isOpen(String host) {
+      return admits(host, null);
+    }
+
     /** Whether these credentials are not checked for now, because too many were wrong. */
     default boolean isThrottled(String host, String authorization) {
       return false;
@@ -194,14 +202,13 @@ public final class MetricsServer implements AutoCloseable {
       return completedStage(refusal);
     }
     String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-    BooleanSupplier admitted = () -> readers.admits(host, authorization);
     if (path.equals("/metrics")) {
       return onWorker(
           () -> {
             if (readers.isThrottled(host, authorization)) {
               return throttled();
             }
-            return admitted.getAsBoolean() ? metrics() : unauthorized();
+            return readers.admits(host, authorization) ? metrics() : unauthorized();
           });
     }
     String missing = path.equals("/ready") ? unready.get() : null;
@@ -213,10 +220,11 @@ public final class MetricsServer implements AutoCloseable {
       return completedStage(say(OK, "ok"));
     }
     return onWorker(
-        () ->
-            say(
-                SERVICE_UNAVAILABLE,
-                "not ready" + (admitted.getAsBoolean() ? ": " + missing : "")));
+        () -> {
+          boolean isAdmitted =
+              authorization == null ? readers.isOpen(host) : readers.admits(host, authorization);
+          return say(SERVICE_UNAVAILABLE, "not ready" + (isAdmitted ? ": " + missing : ""));
+        });
   }
 
   private boolean wantsJson(HttpRequest request) {

@@ -80,6 +80,12 @@ public final class BasicAuth implements MetricsServer.Readers {
     return mayRead(account, host);
   }
 
+  @Override
+  public boolean isOpen(String host) {
+    Account anonymous = accounts.apply(User.DEFAULT);
+    return anonymous != null && anonymous.user().isOpen() && denial(anonymous) == null;
+  }
+
   private static Actor actor(Account account, String host) {
     return new Actor(account == null ? null : account.user().name(), host, "metrics", null);
   }
@@ -114,14 +120,18 @@ public final class BasicAuth implements MetricsServer.Readers {
   }
 
   private boolean mayRead(Account account, String host) {
-    Denial denial =
-        account
-            .user()
-            .permissions()
-            .check(CommandTable.standard().find("info"), new Args(), new KeyCursor());
+    Denial denial = denial(account);
     if (denial != null) {
       audit.add(AuditRecord.denied(actor(account, host), READ, denial.reason().word()));
     }
     return denial == null;
+  }
+
+  /** Returns why this account may not call {@code INFO}, or null if it may. */
+  private static Denial denial(Account account) {
+    return account
+        .user()
+        .permissions()
+        .check(CommandTable.standard().find("info"), new Args(), new KeyCursor());
   }
 }

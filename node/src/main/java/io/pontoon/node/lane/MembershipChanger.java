@@ -34,6 +34,9 @@ final class MembershipChanger {
   /** A replica that lacks at most this many entries counts as caught up. */
   private static final long CAUGHT_UP_ENTRIES = 128;
 
+  /** A learner that lags for this long is promoted anyway, so that a move under load ends. */
+  private static final long LAG_WAIT_NANOS = 10_000_000_000L;
+
   /** A smaller index is built before a query would notice. */
   private static final long AWAITED_INDEX_BYTES = 1 << 20;
 
@@ -143,15 +146,25 @@ final class MembershipChanger {
     return false;
   }
 
-  /** A learner gets its vote when it could answer queries, unless the group needs that vote now. */
-  private boolean hasIndexes(Replica leader, Status status, int learner) {
-    if (leader.search().bytes() < AWAITED_INDEX_BYTES
-        || status.followers().stream().anyMatch(each -> each.votes() && !each.answering())) {
+  /**
+   * A learner that lacks few entries gets its vote when it could serve reads, unless the group
+   * needs that vote now. Few entries can still be seconds of replication lag if they are large, and
+   * reads at {@code ALL} would time out on such a voter.
+   */
+  private boolean mayVote(Replica leader, Status status, int learner) {
+    if (status.followers().stream().anyMatch(each -> each.votes() && !each.answering())) {
       return true;
     }
     long since = caughtUpAt.computeIfAbsent((long) leader.group() << 32 | learner, _ -> lookedAt);
-    return lookedAt - since >= REPORT_NANOS
-        && !parts.fitness().of(leader.info().nodeOf(learner)).has(Fitness.INDEXING_LEARNER);
+    long waited = lookedAt - since;
+    return (waited >= LAG_WAIT_NANOS || !leader.tail().isLagging(learner))
+        && hasIndexes(leader, learner, waited);
+  }
+
+  private boolean hasIndexes(Replica leader, int learner, long waitedNanos) {
+    return leader.search().bytes() < AWAITED_INDEX_BYTES
+        || (waitedNanos >= REPORT_NANOS
+            && !parts.fitness().of(leader.info().nodeOf(learner)).has(Fitness.INDEXING_LEARNER));
   }
 
   private Step next(Replica replica) {
@@ -170,7 +183,7 @@ final class MembershipChanger {
 
           @Override
           public boolean isCaughtUp(int id) {
-            return replica.isCaughtUp(id, CAUGHT_UP_ENTRIES) && hasIndexes(replica, status, id);
+            return replica.isCaughtUp(id, CAUGHT_UP_ENTRIES) && mayVote(replica, status, id);
           }
 
           @Override

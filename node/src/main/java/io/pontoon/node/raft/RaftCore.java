@@ -610,6 +610,11 @@ public final class RaftCore {
     return raftState.isLeader() ? leaderRole.refusal(change) : Ready.Reason.NOT_LEADER;
   }
 
+  /** The minimum election timeout, which is also how long a voter's promise lasts. */
+  public long electionTimeoutMillis() {
+    return config.promiseNanos() / 1_000_000;
+  }
+
   /**
    * Whether a replica replies and lacks at most so many log entries; a leader checks this before it
    * makes a learner a voter. False at followers.

@@ -100,6 +100,11 @@ public final class LogTail {
     return raft.matchOf(follower);
   }
 
+  /** Whether a follower's replication lag exceeds the election timeout. */
+  public boolean isLagging(int follower) {
+    return ageBehind(matchOf(follower)) > raft.electionTimeoutMillis();
+  }
+
   /**
    * The age of the first entry after {@code index}, in ms of log time. If that entry is no longer
    * in memory, the result is the age of a later one. Returns 0 if there is no such entry, or during

@@ -75,13 +75,13 @@ class UpgradeTest {
       for (String member : List.of("node3", TestCluster.router())) {
         restart(cluster, Places.launcher(), member);
         Await.until(
-            "an old leader",
+            "the failover is accepted",
             Await.PATIENCE,
             () -> call(cluster, "FAILOVER", "TO", "1").equals("OK"));
         Await.until(
             "an old leader",
             Await.PATIENCE,
-            () -> call(cluster, "RAFT", "RAFT_STATUS").contains("LEADER:node1"));
+            () -> call(cluster, "LEADER").equals("Current leader: node1"));
         String server = "127.0.0.1:" + cluster.port();
         String status = tools.run("upgrade", "status", "--server", server).text();
         assertTrue(status.contains("runs an older version"), status);

@@ -488,11 +488,15 @@ final class LeaderRole {
     return log.commit() >= firstIndex;
   }
 
-  /** Whether the follower replies and lacks at most so many entries. */
+  /**
+   * Whether the follower replies and lacks at most so many entries. One that needs a snapshot lacks
+   * the whole state, however close its log is.
+   */
   boolean isCaughtUp(int replica, long entries) {
     Progress follower = progressTracker.find(replica);
     return follower != null
         && (follower.active || follower.wasActive)
+        && follower.state != Progress.State.SNAPSHOT
         && log.last() - follower.match <= entries;
   }
 

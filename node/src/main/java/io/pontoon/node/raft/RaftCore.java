@@ -616,8 +616,8 @@ public final class RaftCore {
   }
 
   /**
-   * Whether a replica replies and lacks at most so many log entries; a leader checks this before it
-   * makes a learner a voter. False at followers.
+   * Whether a replica replies, needs no snapshot and lacks at most so many log entries; a leader
+   * checks this before it makes a learner a voter. False at followers.
    */
   public boolean isCaughtUp(int replica, long entries) {
     return raftState.isLeader()

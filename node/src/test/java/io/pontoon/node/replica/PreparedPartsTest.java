@@ -17,6 +17,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import java.nio.ByteBuffer;
@@ -224,6 +225,34 @@ class PreparedPartsTest {
     assertEquals("+OK", group.write("set o v"));
     group.change(new SlotChange.Freeze(slot, 2, 1));
     assertEquals("MOVED", group.write(prepare(3, all, "dbsize")), "a slot is on its way");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dbsize", "keys *"})
+  void aReadOfAllKeysIsRedirectedIfASlotLeavesWhileItWaits(String read) {
+    group.clusterVersion(ClusterVersion.CURRENT);
+    group.write("set o v");
+    group.write(prepare(1, 0, "set k v"));
+    assertEquals(TwoReplicas.WAITS, group.write(read));
+    int slot = Slots.plain(PartCommand.bytes("o"));
+    group.change(new SlotChange.Freeze(slot, 2, 2));
+    group.change(new SlotChange.Gone(slot, 2, 3));
+    group.restore();
+    group.epoch = 3;
+    assertEquals(TwoReplicas.WAITS, group.write("dbsize"));
+    group.write(commit(1));
+    assertEquals(List.of(TwoReplicas.MOVED, ":1"), group.late(), "only the second knows the move");
+  }
+
+  @Test
+  void aReadOfAllKeysIsRedirectedIfASlotArrivesWhileItWaits() {
+    group.clusterVersion(ClusterVersion.CURRENT);
+    group.write(prepare(1, 0, "set k v"));
+    assertEquals(TwoReplicas.WAITS, group.write("dbsize"));
+    int slot = Slots.plain(PartCommand.bytes("o"));
+    group.change(new SlotChange.Piece(slot, 2, 2, 1, 0, true, 0, new byte[0]));
+    group.write(commit(1));
+    assertEquals(List.of(TwoReplicas.MOVED), group.late());
   }
 
   @Test

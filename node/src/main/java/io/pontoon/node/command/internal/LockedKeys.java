@@ -19,6 +19,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 
@@ -82,9 +83,11 @@ public final class LockedKeys {
    * @param flags of {@code CommandCodec}
    * @param session of the router, for a command that has its place in the log; 0 for a plain read
    * @param id by which it would wait
+   * @param epoch of the map by which the router sent the command
    * @param now the time that it would see
    */
-  public boolean waits(Execution x, CommandSpec spec, int flags, long session, long id, long now) {
+  public boolean waits(
+      Execution x, CommandSpec spec, int flags, long session, long id, long epoch, long now) {
     // A plain read changes nothing, so it needs no cluster version.
     if (!mustWait(x, spec, now, session == 0 || x.transactions.isStrict())) {
       return false;
@@ -100,16 +103,20 @@ public final class LockedKeys {
     } else if (ofPart && !PartHeader.has(x.args, PartHeader.WAITS)) {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (spec == compound.block()) {
-      long loop = java.nio.ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0) + Long.BYTES);
-      await(x, spec, flags, loop, id);
+      long loop = ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0) + Long.BYTES);
+      await(x, spec, flags, loop, id, epoch);
     } else {
-      await(x, spec, flags, session, id);
+      await(x, spec, flags, session, id, epoch);
     }
     return true;
   }
 
-  private void await(Execution x, CommandSpec spec, int flags, long loop, long id) {
+  private void await(Execution x, CommandSpec spec, int flags, long loop, long id, long epoch) {
     byte[] encoded = x.large().encode(spec, flags, x.args, id);
+    if (readsGroup(spec) && x.settings().followsVersion10()) {
+      encoded =
+          ByteBuffer.allocate(encoded.length + Long.BYTES).put(encoded).putLong(epoch).array();
+    }
     x.blocked.hear(loop);
     boolean revised =
         spec == compound.block() && x.args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
@@ -117,12 +124,29 @@ public final class LockedKeys {
       x.reply.error(TOO_MANY);
       return;
     }
-    if (!spec.hasKeys() && !spec.isWrite()) {
+    if (readsGroup(spec)) {
       x.transactions.locks().awaitHolders(id);
     } else {
       x.transactions.await(id, awaited(x, spec), compound.isPart(spec) ? partId(x.args) : null);
     }
     x.reply.raw(new Signal.LockWait(id).reply());
+  }
+
+  /**
+   * Whether the command reads the whole group. Slots may move while such a read waits, because it
+   * queues for no key. From cluster version 10 on, its epoch is therefore stored behind it.
+   */
+  private static boolean readsGroup(CommandSpec spec) {
+    return !spec.hasKeys() && !spec.isWrite();
+  }
+
+  /** The epoch behind a waiting command, or {@link Long#MAX_VALUE} if it has none. */
+  private static long storedEpoch(CommandSpec spec, byte[] encoded) {
+    int end =
+        readsGroup(spec)
+            ? CommandCodec.readArgs(encoded, 0, encoded.length, new Args())
+            : encoded.length;
+    return end == encoded.length ? Long.MAX_VALUE : ByteBuffer.wrap(encoded).getLong(end);
   }
 
   private LockRequest awaited(Execution x, CommandSpec spec) {
@@ -318,7 +342,7 @@ public final class LockedKeys {
   /** Tells which commands are not for this group any more. */
   public interface Redirects {
     /** The reply that says so; null when the command is for this group. */
-    byte[] of(CommandSpec spec, Args args, int flags);
+    byte[] of(CommandSpec spec, Args args, int flags, long epoch);
   }
 
   private void carryOut(
@@ -334,7 +358,7 @@ public final class LockedKeys {
     int flags = CommandCodec.flags(encoded, 0);
     x.reply.truncate(0);
     x.reply.protocol((flags & CommandCodec.RESP3) != 0);
-    byte[] moved = redirects.of(spec, x.args, flags);
+    byte[] moved = redirects.of(spec, x.args, flags, storedEpoch(spec, encoded));
     if (moved == null) {
       x.database(flags >>> CommandCodec.DATABASE_SHIFT);
       x.begin(spec, now, seed);

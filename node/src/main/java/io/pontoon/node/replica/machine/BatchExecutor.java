@@ -714,7 +714,7 @@ final class BatchExecutor {
       return true;
     }
     long id = session == 0 ? 0 : mix(session + mix(seq * 0x9e3779b97f4a7c15L + place)) | 1;
-    return lockedKeys.waits(execution, spec, flags, session, id, now);
+    return lockedKeys.waits(execution, spec, flags, session, id, epoch, now);
   }
 
   /** Executes the commands that waited for a transaction that has just ended. */
@@ -738,9 +738,10 @@ final class BatchExecutor {
   }
 
   /** The redirect for a command whose slot moved while it waited for a lock; otherwise null. */
-  private byte @Nullable [] redirectAfterWait(CommandSpec spec, Args args, int flags) {
-    boolean checksSlots = spec.hasKeys() || slots.table().mustCheck(Long.MAX_VALUE);
-    int slot = checksSlots ? slots.firstRedirected(spec, args, flags, Long.MAX_VALUE) : -1;
+  private byte @Nullable [] redirectAfterWait(
+      CommandSpec spec, Args args, int flags, long routedBy) {
+    boolean checksSlots = spec.hasKeys() || slots.table().mustCheck(routedBy);
+    int slot = checksSlots ? slots.firstRedirected(spec, args, flags, routedBy) : -1;
     return slot < 0
         ? null
         : compound.isPart(spec) ? Refusal.MOVED.reply() : new Signal.Moved(slot).reply();

@@ -131,6 +131,9 @@ final class LabelPhase {
       if (end != null && each.key().compareTo(end) > 0) {
         return;
       }
+      if (!found.isEmpty() && found.getLast().key().equals(each.key())) {
+        continue; // The series' slot has moved between the replies of its two groups.
+      }
       ByteBuffer payload = each.payload();
       bytes += ENTRY_BYTES + each.key().length() + each.text().length() + payload.remaining();
       found.add(

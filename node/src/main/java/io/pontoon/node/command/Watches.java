@@ -4,10 +4,13 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that clients watch until their next transaction (WATCH). Part of a group's replicated
@@ -35,6 +38,9 @@ public final class Watches {
   private int bytes;
   private boolean stable;
 
+  /** See {@link #deferTo}; null between commands. */
+  private @Nullable Set<ByteBuffer> deferred;
+
   /** The keys that one client watches. */
   private static final class Watch {
     private final long id;
@@ -45,7 +51,7 @@ public final class Watches {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return watches.isEmpty();
   }
 
@@ -121,9 +127,26 @@ public final class Watches {
   /** A key has changed: whoever watches it must not run the transaction. */
   public void changed(byte[] key, int offset, int length) {
     List<Watch> of = byKey.get(ByteBuffer.wrap(key, offset, length));
+    if (of != null && deferred != null) {
+      deferred.add(ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length)));
+      return;
+    }
     while (of != null && !of.isEmpty()) {
       forget(of.getLast());
     }
+  }
+
+  /**
+   * Collects the watched keys that change in {@code changed} and keeps their watches, because the
+   * changes may still be undone. Null ends that.
+   */
+  public void deferTo(@Nullable Set<ByteBuffer> changed) {
+    deferred = changed;
+  }
+
+  /** Fails the watches of the keys that {@link #deferTo} has collected. */
+  public void committed(Set<ByteBuffer> changed) {
+    changed.forEach(key -> changed(key.array(), 0, key.limit()));
   }
 
   /** All keys that are watched. */

@@ -2,6 +2,7 @@ package io.pontoon.node.command;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
@@ -189,6 +190,16 @@ class ValueCommandsTest {
     List<byte[]> changed = strings(answer, line(answer, 0) + expected.length);
     assertEquals(2, changed.size());
     assertArrayEquals(bytes(changedKey), changed.getFirst());
+  }
+
+  @Test
+  void aLargeStreamIsNotReturnedByACommandThatRefusesItsType() {
+    for (int i = 1; i <= 12; i++) {
+      owner.run("xadd", "x", i + "-1", "field", "v".repeat(1500));
+    }
+    byte[] answer = runElsewhere("sort_ro x by *");
+    String text = new String(answer, StandardCharsets.ISO_8859_1);
+    assertTrue(text.startsWith("*2\r\n-WRONGTYPE") && text.endsWith("\r\n*0\r\n"), text);
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.migration.SlotChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -216,6 +217,28 @@ class GroupScriptsTest {
                 script("redis.call('publish', 'one', 'x') return 7"),
                 CommandLine.encode("publish two y")));
     assertTrue(reply.matches("(?s)\\x11.*one.*two.*\\*2 :7 :0"), reply);
+  }
+
+  @Test
+  void aScriptFailsOtherClientsWatchesOnlyIfItCommits() {
+    group.clusterVersion(ClusterVersion.CURRENT);
+    ownAllSlotsExcept();
+    group.write(internal("watch", "watch-01", "0", "a"));
+    group.write(internal("watch", "watch-02", "0", "a"));
+    assertEquals(NOT_LOCAL, group.write(script("redis.call('set', 'a', 1) " + NEEDS_ROUTER)));
+    assertEquals(NOT_LOCAL, group.write(exec(NO_WATCH, script(SET_BOTH), script(NEEDS_ROUTER))));
+    assertEquals("*1 :7", group.write(exec(bytes("watch-01"), script("return 7"))));
+    assertEquals(":1", group.write(script(SET_BOTH)));
+    assertEquals("*-1", group.write(exec(bytes("watch-02"), script("return 7"))));
+  }
+
+  @Test
+  void anUndoneScriptOfAnOlderVersionStillFailsWatches() {
+    ownAllSlotsExcept();
+    group.clusterVersion(9);
+    group.write(internal("watch", "watch-01", "0", "a"));
+    assertEquals(NOT_LOCAL, group.write(script("redis.call('set', 'a', 1) " + NEEDS_ROUTER)));
+    assertEquals("*-1", group.write(exec(bytes("watch-01"), script("return 7"))));
   }
 
   @Test

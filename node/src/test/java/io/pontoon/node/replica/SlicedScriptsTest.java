@@ -13,6 +13,7 @@ import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import java.util.BitSet;
@@ -97,6 +98,28 @@ class SlicedScriptsTest {
     commit();
     assertEquals(":3", group.write("INCR a"));
     group.restore();
+  }
+
+  @Test
+  void anAbortKeepsTheWatchesOfTheKeysThatItHasChanged() {
+    group.clusterVersion(ClusterVersion.CURRENT);
+    group.write(PartCommand.watch(7, "a"));
+    assertEquals(PAUSED, begin("redis.call('incr', 'a')" + NEXT_SLICE));
+    group.end(1, TransactionEnd.NEVER);
+    assertEquals("*1 :1", group.write(PartCommand.prepareWatched(2, 7, "a", "INCR b")));
+  }
+
+  @Test
+  void itsCommitFailsTheWatchesOfTheKeysThatItHasChanged() {
+    group.clusterVersion(ClusterVersion.CURRENT);
+    group.write(PartCommand.watch(7, "a"));
+    group.restore();
+    assertEquals(PAUSED, begin("redis.call('incr', 'a')" + NEXT_SLICE + "return 5"));
+    group.restoreFromLog();
+    assertEquals("LOCKED", group.write(PartCommand.prepareWatched(2, 7, "a", "INCR b")));
+    assertEquals("*1 $4 :5", next());
+    commit();
+    assertEquals("CHANGED", group.write(PartCommand.prepareWatched(3, 7, "a", "INCR b")));
   }
 
   @Test

@@ -6,8 +6,11 @@ import io.pontoon.common.message.Notice;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ final class OpenTransaction implements Transactions.Open {
 
   /** Keyspace events and messages, which are posted at the commit. */
   private final List<Notice> notices = new ArrayList<>();
+
+  /** The watched keys that it has changed, whose watches fail at the commit. */
+  private final Set<ByteBuffer> changedWatched = new LinkedHashSet<>();
 
   private long grown;
   private @Nullable SlicedScript script;
@@ -71,6 +77,7 @@ final class OpenTransaction implements Transactions.Open {
     x.keyspace.journals().endSuspended(commit);
     if (commit) {
       x.events.addAll(open.notices);
+      x.watches.committed(open.changedWatched);
     }
     x.transactions.allKeysChanged(); // readers see the changes only now
     return true;
@@ -98,7 +105,9 @@ final class OpenTransaction implements Transactions.Open {
     long before = x.keyspace.traffic().grown();
     x.settings().useThoseOf(id);
     x.keyspace.journals().resume();
+    x.watches.deferTo(x.settings().followsVersion10() ? changedWatched : null);
     work.run();
+    x.watches.deferTo(null);
     x.keyspace.journals().suspend();
     x.settings().useNewest();
     x.events.withhold(events, notices);

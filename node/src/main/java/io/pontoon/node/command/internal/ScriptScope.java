@@ -10,7 +10,10 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.ScriptState;
 import io.pontoon.node.message.SubscriptionTable;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +62,9 @@ final class ScriptScope {
   private final @Nullable SlicedScript sliced;
   private long budget;
 
+  /** The watched keys that the scope has changed; null if it does not defer their watches. */
+  private @Nullable Set<ByteBuffer> changedWatched;
+
   /** The last result of TIME, in microseconds; 0 if the group's clock has not been read. */
   private long lastTime;
 
@@ -74,6 +80,10 @@ final class ScriptScope {
     x.events.postIfLarge(x.now);
     events = x.events.mark();
     x.keyspace.journals().begin();
+    if (!x.watches.isEmpty() && x.settings().followsVersion10()) {
+      changedWatched = new LinkedHashSet<>();
+      x.watches.deferTo(changedWatched);
+    }
   }
 
   /** Begins a slice; {@link #endSlice} must follow. */
@@ -209,6 +219,7 @@ final class ScriptScope {
     if (refusal == null && !prependMessages()) {
       return end(ScriptRefusal.OVER_BUDGET);
     }
+    x.watches.deferTo(null);
     if (refusal != null) {
       x.keyspace.journals().undo();
       x.events.rollBack(events);
@@ -217,6 +228,9 @@ final class ScriptScope {
       return false;
     }
     x.keyspace.journals().keep();
+    if (changedWatched != null) {
+      x.watches.committed(changedWatched);
+    }
     advanceClock();
     return true;
   }

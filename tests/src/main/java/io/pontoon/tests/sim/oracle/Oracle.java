@@ -204,17 +204,34 @@ final class Oracle {
 
   /**
    * Whether {@code other} may abort a WATCH by rewriting a watched key with an unchanged value. A
-   * transaction over several groups copies values between the groups, and writes some of them back
-   * whole:
+   * command or transaction over several groups copies values between the groups, and writes some of
+   * them back whole:
    *
    * <ul>
    *   <li>a stream whose consumer groups have changed;
    *   <li>every key that the transaction names, if it also has a command on all keys;
-   *   <li>before cluster version 10, a large stream that {@code COPY} has only read.
+   *   <li>before cluster version 10, a large stream that {@code COPY} or a {@code SORT} with
+   *       patterns has only read. For {@code SORT} this also holds outside a transaction.
    * </ul>
+   *
+   * <p>Before cluster version 10, the writes of a script that was undone also abort a WATCH.
    */
   private static boolean mayRewrite(Operation other, List<String> watched, int clusterVersion) {
-    if (!other.isTransaction || other.outcome() == Outcome.REFUSED) {
+    if (other.outcome() == Outcome.REFUSED) {
+      return clusterVersion < ClusterVersion.UNIQUE_PAGE_IDS
+          && other.parts.stream().anyMatch(part -> part.kind() != Part.Kind.COMMAND)
+          && other.calls.stream()
+              .filter(call -> call.row().isWrite())
+              .anyMatch(
+                  call -> call.row().isOfAllKeys() || !Collections.disjoint(call.keys(), watched));
+    }
+    if (clusterVersion < ClusterVersion.UNIQUE_PAGE_IDS
+        && other.calls.stream()
+            .filter(call -> call.row().across() == Across.PATTERNS)
+            .anyMatch(call -> !Collections.disjoint(call.keys(), watched))) {
+      return true;
+    }
+    if (!other.isTransaction) {
       return false;
     }
     boolean isOfAllKeys = other.calls.stream().anyMatch(call -> call.row().isOfAllKeys());

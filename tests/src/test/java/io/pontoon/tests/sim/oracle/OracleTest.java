@@ -214,6 +214,27 @@ final class OracleTest {
   }
 
   @Test
+  void onlyOlderVersionsMayFailTheWatchOfASortedKey() {
+    Operation watch = add(1, 2, 3, "watch a", OK);
+    add(1, 6, 7, "set b 1; set c 1", NIL_ARRAY).watch = watch;
+    add(2, 4, 5, "sort_ro a by *", Replies.array(List.of()));
+    assertEquals(INVALID, verdict());
+    clusterVersion = ClusterVersion.UNIQUE_PAGE_IDS - 1;
+    assertEquals(VALID, verdict());
+  }
+
+  @Test
+  void onlyOlderVersionsMayFailAWatchByAnUndoneScript() {
+    isDisrupted = true;
+    Operation watch = add(1, 2, 3, "watch a", OK);
+    add(1, 6, 7, "set b 1; set c 1", NIL_ARRAY).watch = watch;
+    add(2, 4, 5, script("set a 1"), error("BUSY not executed"));
+    assertEquals(INVALID, verdict());
+    clusterVersion = ClusterVersion.UNIQUE_PAGE_IDS - 1;
+    assertEquals(VALID, verdict());
+  }
+
+  @Test
   void outOfMemoryNeedsMemoryPressure() {
     Reply refusal = error(CommandErrors.OUT_OF_MEMORY);
     Operation transaction = add(1, 0, 1, "set a 1; set b 1", array(OK, refusal));

@@ -106,8 +106,11 @@ final class OpenTransaction implements Transactions.Open {
     x.settings().useThoseOf(id);
     x.keyspace.journals().resume();
     x.watches.deferTo(x.settings().followsVersion10() ? changedWatched : null);
-    work.run();
-    x.watches.deferTo(null);
+    try {
+      work.run();
+    } finally {
+      x.watches.deferTo(null);
+    }
     x.keyspace.journals().suspend();
     x.settings().useNewest();
     x.events.withhold(events, notices);

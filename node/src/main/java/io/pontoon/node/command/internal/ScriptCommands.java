@@ -71,7 +71,11 @@ public final class ScriptCommands {
         x.script.mayBeOvertaken() ? ScriptScope.STEPS_OVERTAKEN : ScriptScope.STEPS_LONG;
     ScriptScope scope =
         new ScriptScope(x, ScriptRequest.isPlain(x.args) ? stepsIfPlain : ScriptScope.STEPS);
-    scope.end(run(x, scope));
+    try {
+      scope.end(run(x, scope));
+    } finally {
+      scope.failWatches();
+    }
   }
 
   /** Writes the reply to the request in {@code x} and returns null, or returns a refusal. */

@@ -71,7 +71,7 @@ final class ScriptScope {
   /** Messages that the router must publish; null if there are none. */
   private @Nullable Publications deferred;
 
-  /** Begins the scope; {@link #end} must follow. */
+  /** Begins the scope; {@link #end} and {@link #failWatches} must follow. */
   ScriptScope(Execution x, long steps) {
     this.x = x;
     sliced = null;
@@ -219,8 +219,10 @@ final class ScriptScope {
     if (refusal == null && !prependMessages()) {
       return end(ScriptRefusal.OVER_BUDGET);
     }
-    x.watches.deferTo(null);
     if (refusal != null) {
+      if (changedWatched != null) {
+        changedWatched.clear();
+      }
       x.keyspace.journals().undo();
       x.events.rollBack(events);
       x.result.discard();
@@ -228,11 +230,19 @@ final class ScriptScope {
       return false;
     }
     x.keyspace.journals().keep();
-    if (changedWatched != null) {
-      x.watches.committed(changedWatched);
-    }
     advanceClock();
     return true;
+  }
+
+  /**
+   * Fails the watches of the changes that {@link #end} has not undone. It must also run after an
+   * exception, because the group survives a damaged value and later writes must fail watches again.
+   */
+  void failWatches() {
+    if (changedWatched != null) {
+      x.watches.deferTo(null);
+      x.watches.committed(changedWatched);
+    }
   }
 
   /**

@@ -50,7 +50,13 @@ final class ScriptedTransaction {
       return;
     }
     ScriptScope scope = new ScriptScope(x, ScriptScope.STEPS_LONG);
-    if (!scope.end(runAll(x, scope)) && isWatched) {
+    boolean isCommitted;
+    try {
+      isCommitted = scope.end(runAll(x, scope));
+    } finally {
+      scope.failWatches();
+    }
+    if (!isCommitted && isWatched) {
       x.watches.begin(watch);
       watched.forEach(key -> x.watches.add(watch, key.array(), key.arrayOffset(), key.limit()));
     }

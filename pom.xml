@@ -4,7 +4,7 @@
 
   <groupId>io.pontoon</groupId>
   <artifactId>pontoon</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Pontoon</name>
 

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.pontoon</groupId>
     <artifactId>pontoon</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>node</artifactId>
   <name>Pontoon :: node</name>

@@ -2,14 +2,14 @@ apiVersion: v2
 name: pontoon
 description: A strongly consistent, sharded, in-memory key-value database that speaks the Redis protocol
 type: application
-version: 0.7.0
-appVersion: 0.7.0
+version: 0.8.0
+appVersion: 0.8.0
 kubeVersion: ">=1.20.0-0"
 keywords: [redis, database, key-value, raft]
 annotations:
   artifacthub.io/license: Apache-2.0
   artifacthub.io/category: database
   artifacthub.io/images: |
-    - {name: pontoon, image: "pontoon:0.7.0"}
+    - {name: pontoon, image: "pontoon:0.8.0"}
   artifacthub.io/changes: |
     - {kind: added, description: A peer secret and the Sentinel port}

@@ -23,6 +23,7 @@ package io.pontoon.common.topology;
  * 9  leaders log the limits of sessions, counted work follows the cost of a command, and the types,
  *    options and results are those of Redis 8.8
  * 10 page IDs are unique by construction, and the seeds of commands are independent
+ * 11 nodes and routers probe their links, and leaders move to the nodes that all can use
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -39,7 +40,7 @@ public final class ClusterVersion {
   public static final int FLOOR = 5;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 10;
+  public static final int CURRENT = 11;
 
   /** From here on a script travels with its router's time, see {@code ScriptRequest.TIMED}. */
   public static final int TIMED_SCRIPTS = 6;
@@ -249,6 +250,9 @@ public final class ClusterVersion {
 
   /** From here on a leader with a small heap lowers the limits on replies and working memory. */
   public static final int SMALL_HEAP_LIMITS = 10;
+
+  /** From here on nodes and routers probe their links to nodes, and report what they find. */
+  public static final int LINK_PROBES = 11;
 
   private ClusterVersion() {}
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
       ClusterVersion.FLOOR,
       ClusterVersion.FLOOR + 1,
       ClusterVersion.REDIS_8 - 1,
+      ClusterVersion.UNIQUE_PAGE_IDS - 1,
       ClusterVersion.CURRENT - 1
     })
 @Tag("integration")

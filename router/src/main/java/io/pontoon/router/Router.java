@@ -176,6 +176,7 @@ public final class Router implements AutoCloseable {
           router.server.listenForText(host, config.get(RouterConfig.TEXT_PORT));
         }
         router.join();
+        router.core.pollKeyCounts();
       } else if (port != NO_PORT) { // a part of its node, which is a member itself
         router.server.listenForEach(host, port);
       }

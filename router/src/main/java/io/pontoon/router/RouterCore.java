@@ -32,6 +32,7 @@ import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.state.ClientLimits;
 import io.pontoon.router.status.GossipHealth;
 import io.pontoon.router.status.IncreasingTime;
+import io.pontoon.router.status.KeyCountPoll;
 import io.pontoon.router.status.ReplicaOf;
 import io.pontoon.router.status.RouterFacts;
 import io.pontoon.router.status.Statistics;
@@ -59,6 +60,8 @@ public final class RouterCore {
   private final AccessControl access;
   private final ClusterActivity activity;
   private final HealthMonitor health;
+  private final KeyCountPoll keyCountPoll;
+  private volatile boolean pollsKeyCounts;
   private final CompletableFuture<Void> mapped = new CompletableFuture<>();
   private final CompletableFuture<Void> usersKnown = new CompletableFuture<>();
   private final CompletableFuture<Void> ready = CompletableFuture.allOf(mapped, usersKnown);
@@ -110,6 +113,7 @@ public final class RouterCore {
     this.membership = new RouterMembership(config, ports, metrics, self.id());
     RouterFacts facts = facts(ports.clock(), ports.randomness());
     this.health = new HealthMonitor(facts, self.id(), membership::members);
+    this.keyCountPoll = new KeyCountPoll(facts.statistics(), facts.startedNanos());
     RouterLoop first = clientGateway.loops().getFirst();
     this.activity = new ClusterActivity(first, facts.statistics());
     connect(ports, self, facts, clusterId);
@@ -124,8 +128,16 @@ public final class RouterCore {
           if (!loop.isStopping()) {
             monitorHealth(loop);
             health.tick(loop.clusterClient(), loop.now());
+            if (pollsKeyCounts) {
+              keyCountPoll.pollIfDue(loop.clusterClient(), loop.now());
+            }
           }
         });
+  }
+
+  /** Starts to count the keys regularly, for INFO during an outage. Any thread. */
+  public void pollKeyCounts() {
+    pollsKeyCounts = true;
   }
 
   private void connect(RouterPorts ports, Hello self, RouterFacts facts, LongConsumer clusterId) {

@@ -99,7 +99,9 @@ public final class KeyReader implements AutoCloseable {
               numbers.add(Integer.parseInt(name.substring(2)));
             }
           }
-          boolean mustProbe = info.isError() && mayHaveSeveralDatabases(place);
+          // During an outage Pontoon lists the databases that it last knew, which may be too few.
+          boolean isIncomplete = info.isError() || info.utf8().contains("# Stale counts");
+          boolean mustProbe = isIncomplete && mayHaveSeveralDatabases(place);
           for (int number = 1; mustProbe && exists(place, number); number++) {
             numbers.add(number);
           }

@@ -18,6 +18,7 @@ import io.pontoon.router.cluster.group.ClientSettings;
 import io.pontoon.router.cluster.group.RouteTable;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -60,6 +61,12 @@ public final class ControlClient {
             (id, request) -> nodes.find(id) != null && nodes.find(id).ask(request), settings);
   }
 
+  /** Shares a thread-safe set of silent nodes among the loops, so that only one waits for each. */
+  public void silentNodes(Set<Integer> shared) {
+    statusCollector.silentNodes(shared);
+    totalsCollector.silentNodes(shared);
+  }
+
   /** Requests the status of all nodes and passes it to {@code then}. */
   public void askStatus(Consumer<ClusterStatus> then) {
     RouteTable table = current.table();
@@ -81,8 +88,8 @@ public final class ControlClient {
   }
 
   /**
-   * Like {@link #askStatus}, but requests totals instead of replicas. Call it only if {@link
-   * #prefersTotals} is true.
+   * Like {@link #askStatus}, but requests totals instead of replicas. It needs a map of at least
+   * {@link ClusterVersion#GROUP_TOTALS}.
    */
   public void askTotals(Consumer<ClusterStatus> then) {
     totalsCollector.ask(current.map(), nodes::find, clock.monotonicNanos(), then);

@@ -4,11 +4,14 @@ import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Requests the status of all nodes and waits for it until a deadline. Requests during a round get
@@ -19,9 +22,13 @@ final class StatusCollector {
   private static final String LOST = "connection lost";
   private static final String NO_ANSWER = "no answer in time";
 
+  /** A node that was silent before gets only this long, or it would delay every new client. */
+  private static final long SILENT_PATIENCE_NANOS = 100_000_000;
+
   private final long patienceNanos;
   private final boolean totals;
   private Round round;
+  private Set<Integer> silentBefore = new HashSet<>();
 
   /** Requests for totals that came during a round, which may have counted keys before them. */
   private final List<Consumer<ClusterStatus>> next = new ArrayList<>();
@@ -35,15 +42,17 @@ final class StatusCollector {
   private static final class Round {
     final long id;
     final ClusterMap map;
+    final long began;
     final long deadline;
     final List<Consumer<ClusterStatus>> waiting = new ArrayList<>();
     final Map<Integer, NodeStatus> parts = new TreeMap<>();
     final Map<Integer, NodeStatus> answers = new TreeMap<>();
     final Map<Integer, String> silent = new TreeMap<>();
 
-    Round(long id, ClusterMap map, long deadline) {
+    Round(long id, ClusterMap map, long began, long deadline) {
       this.id = id;
       this.map = map;
+      this.began = began;
       this.deadline = deadline;
     }
   }
@@ -53,6 +62,11 @@ final class StatusCollector {
     this.totals = totals;
     this.asked = totals ? Long.MIN_VALUE : 0; // the two collectors of a loop share the replies
     this.patienceNanos = patienceNanos;
+  }
+
+  /** Shares the set of the nodes that were silent with the router's other collectors. */
+  void silentNodes(Set<Integer> shared) {
+    silentBefore = shared;
   }
 
   /**
@@ -78,7 +92,7 @@ final class StatusCollector {
       IntFunction<NodeLink> links,
       long now,
       List<Consumer<ClusterStatus>> waiting) {
-    Round begun = new Round(++asked, map, now + patienceNanos);
+    Round begun = new Round(++asked, map, now, now + patienceNanos);
     round = begun;
     begun.waiting.addAll(waiting);
     for (NodeInfo node : map.nodes()) {
@@ -93,6 +107,7 @@ final class StatusCollector {
   }
 
   void onPart(int node, NodeStatus.Part part) {
+    silentBefore.remove(node);
     if (round == null || part.request() != round.id || round.silent.containsKey(node)) {
       return; // from an earlier round
     }
@@ -113,18 +128,30 @@ final class StatusCollector {
   /** Returns whether a round is running. */
   boolean onTimer(long now) {
     if (round != null && now - round.deadline >= 0) {
-      end();
+      awaited().forEach(silentBefore::add);
+      end(round.deadline - patienceNanos / 2);
+    } else if (round != null
+        && now - round.began >= SILENT_PATIENCE_NANOS
+        && awaited().allMatch(silentBefore::contains)) {
+      end(now);
     }
     return round != null;
   }
 
+  private Stream<Integer> awaited() {
+    return round.map.nodes().stream()
+        .map(NodeInfo::id)
+        .filter(id -> !round.answers.containsKey(id) && !round.silent.containsKey(id));
+  }
+
   private void endIfComplete() {
     if (round.answers.size() + round.silent.size() >= round.map.nodes().size()) {
-      end();
+      end(round.deadline - patienceNanos / 2);
     }
   }
 
-  private void end() {
+  /** {@code nextBegins}: the time from which the deadline of a queued round counts. */
+  private void end(long nextBegins) {
     Round ended = round;
     round = null;
     List<ClusterStatus.Answer> answers = new ArrayList<>();
@@ -139,7 +166,7 @@ final class StatusCollector {
       List<Consumer<ClusterStatus>> waiting = List.copyOf(next);
       next.clear();
       // A round that ran to its deadline must leave the next one time to get replies.
-      begin(nextMap, nextLinks, Math.max(nextAt, ended.deadline - patienceNanos / 2), waiting);
+      begin(nextMap, nextLinks, Math.max(nextAt, nextBegins), waiting);
     }
     for (Consumer<ClusterStatus> then : ended.waiting) {
       then.accept(result);

@@ -132,6 +132,7 @@ public final class Dispatcher implements CommandDispatcher {
 
     cluster.rerouter(new Resubmitter(table, routing.paths(), cluster, fanOut, coordinator));
     cluster.lateReplies(blocking.late());
+    cluster.admin().silentNodes(statistics.silentNodes);
   }
 
   @Override

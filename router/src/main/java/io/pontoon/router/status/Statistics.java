@@ -10,7 +10,9 @@ import io.pontoon.router.cluster.ClusterStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
@@ -39,6 +41,11 @@ public final class Statistics {
   public final AtomicReference<Map<String, Object>> census = new AtomicReference<>(Map.of());
 
   public final NodeHistory history = new NodeHistory();
+  public final LastKeyCount lastKeyCount = new LastKeyCount();
+
+  /** The nodes that have let a status request time out, and have not answered one since. */
+  public final Set<Integer> silentNodes = ConcurrentHashMap.newKeySet();
+
   private final CommandTable table;
   private final List<CommandCounters> loops;
   private final AtomicLong peakBytes = new AtomicLong();

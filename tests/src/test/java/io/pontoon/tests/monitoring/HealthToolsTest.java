@@ -116,8 +116,10 @@ final class HealthToolsTest {
         cluster.kill("node3");
         awaitLine(url, "redis_cluster_health_level 1");
         cluster.kill("node2");
-        String outage = awaitLine(url, "redis_up 0");
-        assertFalse(outage.contains("redis_db_keys"), outage);
+        String outage = awaitLine(url, "redis_cluster_state 0");
+        assertTrue(outage.contains("redis_db_keys{db=\"db0\"} 1"), outage);
+        assertTrue(outage.contains("redis_up 1"), outage);
+        assertTrue(outage.contains("redis_cluster_keyspace_age_seconds"), outage);
       } finally {
         exporter.destroyForcibly();
       }

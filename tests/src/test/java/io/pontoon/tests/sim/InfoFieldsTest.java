@@ -112,12 +112,12 @@ final class InfoFieldsTest extends AlertConditions {
   }
 
   @Test
-  void withoutAMajorityInfoFailsInsteadOfCountingNoKeys() {
+  void withoutAMajorityInfoShowsTheLastCountInsteadOfNoKeys() {
     start(1);
-    call("SET k v");
+    call("SET k v; INFO keyspace");
     kill(2, 3);
     for (String info : List.of("INFO", "INFO keyspace", "INFO all")) {
-      assertTrue(callAt(router(2), info).startsWith("-CLUSTERDOWN"), info);
+      assertTrue(callAt(router(2), info).matches("(?s).*db0:keys=1,.*# Stale counts, age.*"), info);
     }
     assertTrue(call("INFO persistence").contains("aof_last_write_status:err"));
   }
@@ -134,10 +134,10 @@ final class InfoFieldsTest extends AlertConditions {
             .orElseThrow());
     String handshake = callAt(router(2), "INFO");
     assertTrue(handshake.contains("cluster_state:fail") && !handshake.contains("db0"), handshake);
-    assertTrue(callAt(router(2), "INFO ALL; INFO").startsWith("-CLUSTERDOWN"));
+    assertTrue(callAt(router(2), "INFO ALL; INFO").contains("keyspace_age_seconds:-1"));
     assertTrue(call("SHARDS").matches("(?s).*NO_LEADER[^+]* - +-,.*TOTAL.* - +-]"), call("SHARDS"));
     assertTrue(call("INFO storage").contains("key_count:none"));
-    assertTrue(call("MEMORY STATS").startsWith("-CLUSTERDOWN"));
+    assertTrue(call("MEMORY STATS").contains("total.allocated"));
   }
 
   @Test

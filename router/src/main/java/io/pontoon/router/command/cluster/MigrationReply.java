@@ -40,6 +40,11 @@ public record MigrationReply(List<Map<String, Object>> active, Map<String, Objec
             });
   }
 
+  /** What the map alone shows. */
+  public static MigrationReply withoutController(ClusterMap map) {
+    return of(new AdminResult(false, "CLUSTERDOWN the meta group does not answer"), map, List.of());
+  }
+
   private static List<ReplicaStatus.Copy> copies(ClusterStatus cluster) {
     return cluster.nodes().stream()
         .filter(node -> node.status() != null)

@@ -13,6 +13,7 @@ import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.search.IndexUses;
+import io.pontoon.router.status.LastKeyCount;
 import io.pontoon.router.status.RouterFacts;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,7 +38,9 @@ final class AdminCommands {
 
   AdminCommands(RouterFacts facts, FanOut fanOut, IndexUses indexUses, FetchedInfo fetching) {
     this.facts = facts;
-    this.info = new InfoCommand(facts, new InfoReply(facts, indexUses), fanOut, fetching);
+    // A node's port counts only the keys of the groups that its lane leads.
+    LastKeyCount count = facts.isNodePort() ? new LastKeyCount() : facts.statistics().lastKeyCount;
+    this.info = new InfoCommand(facts, new InfoReply(facts, indexUses), fanOut, fetching, count);
   }
 
   void register(LocalCommands commands) {

@@ -8,7 +8,6 @@ import io.pontoon.router.request.ClientContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,29 +36,24 @@ record FetchedInfo(CommandTable table, SearchHandlers search, ScriptCommands scr
         : all.stream().filter(sections::contains).toList();
   }
 
-  /** Fetches the fields of these INFO sections, and passes them to {@code then} by section name. */
-  void fetch(
-      List<String> sections,
-      ClientContext client,
-      Consumer<Map<String, Map<String, Object>>> then) {
-    Map<String, Map<String, Object>> all = new TreeMap<>();
-    for (String section : sections) {
-      Consumer<Map<String, Object>> take =
-          fields -> {
-            if (all.putIfAbsent(section, fields) == null && all.size() == sections.size()) {
-              then.accept(all);
-            }
-          };
-      switch (section) {
-        case "migration" ->
-            MigrationReply.request(client.clusterClient(), reply -> take.accept(reply.summary()));
-        case "search" -> search.describeIndexes(take);
-        case "keysizes" -> new KeySizesReport(table.internal("key_sizes"), client, take).start();
-        default -> {
-          client.loop().later(PATIENCE_NANOS, () -> take.accept(Map.of()));
-          scripts.describeFunctions(take);
-        }
+  /** Fetches the fields of one section. {@code then} may be called twice; the first call counts. */
+  void fetch(String section, ClientContext client, Consumer<Map<String, Object>> then) {
+    switch (section) {
+      case "migration" ->
+          MigrationReply.request(client.clusterClient(), reply -> then.accept(reply.summary()));
+      case "search" -> search.describeIndexes(then);
+      case "keysizes" -> new KeySizesReport(table.internal("key_sizes"), client, then).start();
+      default -> {
+        client.loop().later(PATIENCE_NANOS, () -> then.accept(Map.of()));
+        scripts.describeFunctions(then);
       }
     }
+  }
+
+  /** The fields of a section whose group cannot answer. */
+  static Map<String, Object> withoutAnswer(String section, ClientContext client) {
+    return section.equals("migration")
+        ? MigrationReply.withoutController(client.clusterClient().table().map()).summary()
+        : Map.of();
   }
 }

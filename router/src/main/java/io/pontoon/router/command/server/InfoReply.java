@@ -1,11 +1,9 @@
 package io.pontoon.router.command.server;
 
-import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.protocol.NodeTiering;
-import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
 import io.pontoon.router.request.Clients;
@@ -107,19 +105,13 @@ final class InfoReply {
         || sections.contains("stats");
   }
 
-  /** Whether these are the sections of INFO without arguments. */
-  static boolean areDefault(Set<String> sections) {
-    return sections.equals(sections(List.of()));
-  }
-
   /**
-   * @param keys as {@link ClientContext#keyspace} passes them; null when not known or not needed
    * @param cluster null when not needed
    * @param fetched the fields that {@link FetchedInfo} has read, by section
    */
   String text(
       Set<String> sections,
-      long[] keys,
+      KeyspaceInfo keys,
       ClusterStatus cluster,
       Map<String, Map<String, Object>> fetched,
       Clients clients) {
@@ -156,8 +148,16 @@ final class InfoReply {
     section(text, sections, "commandstats", this::commandStats);
     section(text, sections, "errorstats", this::errorStats);
     section(text, sections, "latencystats", this::latencyStats);
-    section(text, sections, "cluster", to -> cluster(to, health));
-    section(text, sections, "keyspace", to -> keyspace(to, keys));
+    section(
+        text,
+        sections,
+        "cluster",
+        to -> cluster(to, health, sections.contains("keyspace") ? keys : null));
+    section(
+        text,
+        sections,
+        "keyspace",
+        to -> keys.write(to, facts.redisVersion(), health == null ? null : health.verdict()));
     section(text, sections, "keysizes", to -> lines(to, fields.apply("keysizes")));
     ownSections(text, sections, cluster, fields.apply("migration"));
     section(text, sections, "health", to -> lines(to, health.health()));
@@ -186,24 +186,6 @@ final class InfoReply {
         showsArchive ? Set.of("archive") : sections,
         "archive",
         to -> lines(to, ArchiveView.of(cluster)));
-  }
-
-  private void keyspace(StringBuilder to, long[] keys) {
-    for (int i = 0; keys != null && i < Database.COUNT; i++) {
-      if (keys[2 * i] > 0) {
-        int hashes = 2 * Database.COUNT + i;
-        boolean showsHashes = hashes < keys.length && facts.redisVersion() == RedisVersion.V8_8;
-        line(
-            to,
-            "db" + i,
-            "keys="
-                + keys[2 * i]
-                + ",expires="
-                + keys[2 * i + 1]
-                + ",avg_ttl=0"
-                + (showsHashes ? ",subexpiry=" + keys[hashes] : ""));
-      }
-    }
   }
 
   private static void lines(StringBuilder to, Map<String, Object> fields) {
@@ -415,11 +397,14 @@ final class InfoReply {
   }
 
   /** The health is left out if no other section has made the router ask the nodes. */
-  private void cluster(StringBuilder to, HealthInfo health) {
+  private void cluster(StringBuilder to, HealthInfo health, KeyspaceInfo keys) {
     line(to, "cluster_enabled", facts.isNodePort() ? 1 : 0);
     to.append(facts.cluster().get());
     if (health != null) {
       lines(to, health.clusterState());
+    }
+    if (keys != null) {
+      line(to, "cluster_keyspace_age_seconds", keys.ageSeconds());
     }
   }
 }

@@ -59,7 +59,7 @@ final class MemoryReport {
   /** Memory of the nodes' machines together. */
   final long systemBytes;
 
-  /** Keys and memory of one replica of each group. */
+  /** Keys and memory of one replica of each group that has answered. */
   final long keys;
 
   final long datasetBytes;
@@ -133,12 +133,6 @@ final class MemoryReport {
 
   /** MEMORY STATS, with Redis's names; what Redis has and Pontoon has not is 0. */
   void stats(RespWriter to) {
-    if (!isMeasured || !hasAllGroups) {
-      to.error(
-          "CLUSTERDOWN no replica of some groups answers; MEMORY MALLOC-STATS shows the nodes that"
-              + " do");
-      return;
-    }
     long used = usedBytes;
     long overhead = Math.max(0, used - datasetBytes);
     to.map(27);

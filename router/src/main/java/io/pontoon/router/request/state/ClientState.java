@@ -59,9 +59,6 @@ public final class ClientState {
   private Standing standing = Standing.UNKNOWN;
   private boolean unrestricted;
 
-  /** Whether its last INFO with the section {@code keyspace} has failed. */
-  public boolean infoRefused;
-
   private PrivateKeyspace keyspace;
 
   public String name = "";

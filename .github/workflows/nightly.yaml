@@ -32,7 +32,10 @@ jobs:
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/install --long
-      - run: ops/long-tests "$PART"
+      - if: matrix.part == 'network' # it creates network namespaces
+        run: sudo -E env "PATH=$PATH" ops/long-tests network
+      - if: matrix.part != 'network'
+        run: ops/long-tests "$PART"
         env:
           PART: ${{ matrix.part }}
           PONTOON_TEST_NO_SANDBOX: "1" # the runner does not let Chromium start its sandbox

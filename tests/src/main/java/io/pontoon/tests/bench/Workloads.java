@@ -87,6 +87,7 @@ final class Workloads {
           TieringWorkload.WORKLOAD,
           Failover.WORKLOAD,
           Detection.WORKLOAD,
+          NetworkFaults.WORKLOAD,
           Reads.WORKLOAD,
           Transactions.WORKLOAD,
           PubSub.WORKLOAD,

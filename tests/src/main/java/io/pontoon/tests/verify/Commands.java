@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Small programs of the system, run to their end. */
-final class Commands {
+public final class Commands {
   private Commands() {}
 
   /** The command line that runs this build's launcher with these arguments. */
@@ -23,7 +23,7 @@ final class Commands {
    *
    * @throws IOException when it cannot be run or fails, with what it said
    */
-  static String run(List<String> command) throws IOException {
+  public static String run(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
     String said;

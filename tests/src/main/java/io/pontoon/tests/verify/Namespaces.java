@@ -12,7 +12,7 @@ import java.util.List;
  * nobody has, so that packets leave and never arrive, and nobody is told, as when a cable is
  * pulled.
  */
-final class Namespaces implements Net {
+public final class Namespaces implements Net {
   private static final String DEVICE = "eth0";
   private static final String NOBODY = "02:00:00:00:00:01";
   private static final int ROUTERS_FROM = 100;
@@ -35,7 +35,7 @@ final class Namespaces implements Net {
   }
 
   /** Why this user or system cannot make them; null when it can. */
-  static String whyNot() {
+  public static String whyNot() {
     String probe = "pvprobe" + Long.toHexString(ProcessHandle.current().pid());
     try {
       run("ip", "netns", "add", probe);

@@ -11,7 +11,7 @@ import java.util.List;
  * the processes of the directory, deletes the network namespaces, and the directory too unless it
  * was told to keep it.
  */
-final class Watchdog implements AutoCloseable {
+public final class Watchdog implements AutoCloseable {
   private static final String SCRIPT =
       """
       trap '' HUP INT TERM
@@ -47,7 +47,7 @@ final class Watchdog implements AutoCloseable {
    * @param keep whether it stays when nothing else is said
    * @param namespaces to be deleted; null for none
    */
-  Watchdog(Path dir, boolean keep, Namespaces namespaces) throws IOException {
+  public Watchdog(Path dir, boolean keep, Namespaces namespaces) throws IOException {
     List<String> command =
         new java.util.ArrayList<>(
             List.of("sh", "-c", SCRIPT, "watchdog", dir.toString(), keep ? "keep" : "delete"));

@@ -25,9 +25,11 @@ import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.auth.AclLog;
 import io.pontoon.router.auth.StartValues;
 import io.pontoon.router.client.ClientServer;
+import io.pontoon.router.cluster.ClusterGuard;
 import io.pontoon.router.console.ConsoleState;
 import io.pontoon.router.http.HttpFront;
 import io.pontoon.router.request.BackupFiles;
+import io.pontoon.router.request.Clients;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.sentinel.Sentinel;
 import java.util.List;
@@ -79,13 +81,15 @@ public final class Router implements AutoCloseable {
       int node,
       NettyLoops loops,
       PeerNetwork own,
-      UnaryOperator<PeerNetwork> toOthers) {
+      UnaryOperator<PeerNetwork> toOthers,
+      long knownClusterId) {
     this.config = config;
     this.tls = tls;
     this.loops = loops;
     this.ownsLoops = own == null;
     this.deadlineMillis = config.get(RouterConfig.DEADLINE);
     ClusterIdCheck clusterId = ClusterIdCheck.ofRouter();
+    clusterId.learn(knownClusterId);
     RouterPorts ports =
         new RouterPorts(
             Clock.system(),
@@ -110,19 +114,31 @@ public final class Router implements AutoCloseable {
   /**
    * Starts a router: it listens when this returns, and serves keys once {@link #ready}.
    *
-   * @throws StartupException when the port is taken; the message names it
+   * @throws StartupException when the port is taken, or {@code cluster.nodes} leads to two clusters
    */
   public static Router start(RouterConfig config, Tls tls) throws StartupException {
     checkStartValues(config);
-    return start(
-        new Router(
-            config,
-            tls,
-            0,
-            new NettyLoops(config.loops(), "router"),
-            null,
-            UnaryOperator.identity()),
-        config);
+    NettyLoops loops = new NettyLoops(config.loops(), "router");
+    ClusterGuard guard =
+        new ClusterGuard(
+            new NettyPeerNetwork(loops, tls, ClusterIdCheck.ofNode()),
+            loops.all().getFirst(),
+            new Hello(Hello.Role.ROUTER, Randomness.system().nextLong(), config.clusterName()),
+            config.get(RouterConfig.CLUSTER_NODES));
+    long clusterId;
+    try {
+      clusterId = guard.requireOneCluster();
+    } catch (StartupException twoClusters) {
+      loops.shutdown(0);
+      throw twoClusters;
+    }
+    Router router = new Router(config, tls, 0, loops, null, UnaryOperator.identity(), clusterId);
+    guard.watch(router.core::map, router.allClients()::refuse);
+    return start(router, config);
+  }
+
+  private Clients allClients() {
+    return core.clientGateway().loops().getFirst().clients();
   }
 
   /**
@@ -150,7 +166,7 @@ public final class Router implements AutoCloseable {
       UnaryOperator<PeerNetwork> toOthers)
       throws StartupException {
     checkStartValues(config);
-    return start(new Router(config, tls, node, loops, own, toOthers), config);
+    return start(new Router(config, tls, node, loops, own, toOthers, 0), config);
   }
 
   /**
@@ -227,7 +243,7 @@ public final class Router implements AutoCloseable {
 
   /** Whether it has the cluster's map and a node is alive. Any thread. */
   public boolean isReady() {
-    return core.ready().isDone() && anyNodeMayBeAlive(members());
+    return core.ready().isDone() && allClients().refusal() == null && anyNodeMayBeAlive(members());
   }
 
   /** Warms the router's code on a thread of its own, as soon as there is a cluster map. */

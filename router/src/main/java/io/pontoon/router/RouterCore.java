@@ -15,6 +15,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.resp.RespReader;
+import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.activity.ClusterActivity;
 import io.pontoon.router.auth.AccessControl;
@@ -229,6 +230,12 @@ public final class RouterCore {
   /** Its users. */
   public AccessControl access() {
     return access;
+  }
+
+  /** The map of some loop; null before the first. Any thread. */
+  ClusterMap map() {
+    ClusterClient clusterClient = anyClusterClient;
+    return clusterClient == null ? null : clusterClient.table().map();
   }
 
   private String clusterLines() {

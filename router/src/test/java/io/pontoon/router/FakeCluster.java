@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The node side of the wire over maps in memory, without Raft: one state for each group, which
@@ -70,7 +71,7 @@ public final class FakeCluster implements AutoCloseable {
   private final List<PeerNetwork.Listener> servers = new ArrayList<>();
   private final List<PeerChannel> routers = new ArrayList<>();
   private final Map<Integer, Group> groups = new TreeMap<>();
-  private final byte[] map;
+  private volatile byte[] map;
   private final List<NodeInfo> nodes = new ArrayList<>();
   private final FakeChanges changes = new FakeChanges();
   private volatile boolean silent;
@@ -161,6 +162,11 @@ public final class FakeCluster implements AutoCloseable {
         .with(RouterConfig.LOOPS, 1)
         .with(RouterConfig.CLUSTER_NAME, "test")
         .with(RouterConfig.CLUSTER_NODES, addresses);
+  }
+
+  /** Changes the map that the nodes send from now on. */
+  void editMap(UnaryOperator<ClusterMap> change) {
+    map = MessageCodec.encode(change.apply(MessageCodec.decode(ClusterMap.class, map)));
   }
 
   /** This node does not say how it stands. */

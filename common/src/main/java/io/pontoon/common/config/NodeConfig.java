@@ -93,8 +93,14 @@ public final class NodeConfig {
           "cluster.seeds",
           addresses(),
           "",
-          "addresses of a running cluster, which this node joins unless it is listed in"
-              + " cluster.nodes; a name may resolve to several");
+          "addresses of a running cluster, which this node joins; a founder without data asks them"
+              + " before it creates a cluster; a name may resolve to several");
+  public static final Setting<Integer> CLUSTER_SEED_WAIT =
+      Setting.of(
+          "cluster.seed-wait",
+          duration("0", "24h"),
+          "20s",
+          "how long a founder without data waits for silent seeds before it creates a cluster");
   public static final Setting<Integer> CLUSTER_SHARDS =
       Setting.of(
           "cluster.shards",
@@ -400,6 +406,7 @@ public final class NodeConfig {
                   CLUSTER_FORK,
                   CLUSTER_NODES,
                   CLUSTER_SEEDS,
+                  CLUSTER_SEED_WAIT,
                   CLUSTER_SHARDS,
                   CLUSTER_REPLICAS,
                   CLUSTER_VERSION,

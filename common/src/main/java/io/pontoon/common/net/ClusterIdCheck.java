@@ -1,6 +1,7 @@
 package io.pontoon.common.net;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 public final class ClusterIdCheck {
   private final AtomicLong id = new AtomicLong();
   private final boolean learnsFromPeers;
+  private volatile BooleanSupplier holdsReplicas = () -> false;
 
   private ClusterIdCheck(boolean learnsFromPeers) {
     this.learnsFromPeers = learnsFromPeers;
@@ -33,6 +35,19 @@ public final class ClusterIdCheck {
   /** Sets the cluster ID. Has no effect once an ID is known. */
   public void learn(long clusterId) {
     id.compareAndSet(0, clusterId);
+  }
+
+  /** Sets how to tell whether this node holds replicas, and so would execute commands. */
+  public void holdsReplicasWhen(BooleanSupplier condition) {
+    holdsReplicas = condition;
+  }
+
+  /**
+   * Whether a router with this cluster ID must wait. A cluster serves before it has drawn its ID,
+   * and a router of the cluster that had these addresses before must not read or write there.
+   */
+  boolean isEarlyFor(long routersId) {
+    return routersId != 0 && id.get() == 0 && holdsReplicas.getAsBoolean();
   }
 
   long id() {

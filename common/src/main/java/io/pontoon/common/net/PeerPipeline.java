@@ -158,6 +158,8 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
       byte kind = frame.readByte();
       if (clusterId.isForeign(theirClusterId)) {
         context.close(); // This process has learnt its cluster's ID since the greeting.
+      } else if (kind == Frame.CLIENT && clusterId.isEarlyFor(theirClusterId)) {
+        context.close();
       } else if (peer.hello() != null) {
         handler.onFrame(peer, kind, frame);
       } else if (unproven != null) {

@@ -141,6 +141,17 @@ class PeerSecretTest {
     }
   }
 
+  @Test
+  void aClusterWithoutAnIdExecutesNothingForARouterOfAnother() {
+    ClusterIdCheck node = ClusterIdCheck.ofNode();
+    assertFalse(node.isEarlyFor(7), "an empty node has nothing to serve, and may relay the map");
+    node.holdsReplicasWhen(() -> true);
+    assertTrue(node.isEarlyFor(7));
+    assertFalse(node.isEarlyFor(0));
+    node.learn(7);
+    assertFalse(node.isEarlyFor(7));
+  }
+
   private static ClusterIdCheck nodeOf(long clusterId) {
     ClusterIdCheck node = ClusterIdCheck.ofNode();
     node.learn(clusterId);

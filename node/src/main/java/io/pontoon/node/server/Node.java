@@ -1,7 +1,6 @@
 package io.pontoon.node.server;
 
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.util.NetUtil;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.choice.Switch;
@@ -31,7 +30,6 @@ import io.pontoon.node.server.thread.StartupThreads;
 import io.pontoon.node.server.thread.WalThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -102,10 +100,8 @@ public final class Node implements AutoCloseable {
   }
 
   static boolean isOpenToStrangers(NodeConfig config) {
-    String bind = config.get(NodeConfig.NODE_BIND);
-    InetAddress address = NetUtil.createInetAddressFromIpAddressString(bind);
-    boolean isLoopback = address == null ? bind.equals("localhost") : address.isLoopbackAddress();
-    return !isLoopback && !config.tls().authenticatesPeers();
+    return !NodeSettings.isLoopback(config.get(NodeConfig.NODE_BIND))
+        && !config.tls().authenticatesPeers();
   }
 
   private static void closeQuietly(Disk disk) {
@@ -160,6 +156,7 @@ public final class Node implements AutoCloseable {
       opened = new NodeCore(config, ports, progress, UnaryOperator.identity());
       opened.refuseIfOlderThan(marks);
       opened.onMap(map -> clusterId.learn(map.clusterId()));
+      clusterId.holdsReplicasWhen(opened::isMember);
       opened.certificateExpiry(tls::expiry);
       opened.start();
     } catch (IOException | RuntimeException refused) {

@@ -216,6 +216,7 @@ public final class NodeCore {
         cluster,
         id(),
         first.nodes(),
+        ClusterSearch.isNeeded(config),
         files,
         files.claim(cluster, id(), ports.randomness()),
         maps,
@@ -249,6 +250,7 @@ public final class NodeCore {
     maps.start();
     refill.start(lanes);
     nodeIdentity.start();
+    new ClusterSearch(config, ports, maps, nodeIdentity).start();
     controllerEndpoint.start();
     clusterJoin.start(ports.loops().getFirst());
     standing.start();

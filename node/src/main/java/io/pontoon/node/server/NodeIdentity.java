@@ -82,6 +82,12 @@ final class NodeIdentity implements NodeMessageHandler {
   private Refill refill;
   private ClusterMap announced;
   private long lost = NodeInfo.UNKNOWN;
+  private final boolean isSoleFounder;
+  private volatile boolean awaitsSearch;
+
+  /** Whether a member of a running cluster has connected while this node had no map. */
+  private boolean knowsOfCluster;
+
   private boolean toldInUse;
   private boolean started;
   private volatile boolean member;
@@ -89,12 +95,14 @@ final class NodeIdentity implements NodeMessageHandler {
 
   /**
    * @param founders the nodes that the settings name as the first ones; none if this node joins
+   * @param searches whether a {@link ClusterSearch} must end before an empty directory may found
    * @throws IOException when this directory is not its node any more
    */
   NodeIdentity(
       String cluster,
       int self,
       List<NodeInfo> founders,
+      boolean searches,
       NodeFiles files,
       NodeFiles.Identity identity,
       CurrentMap maps,
@@ -119,9 +127,9 @@ final class NodeIdentity implements NodeMessageHandler {
     // The stored map may have more nodes, whose majority need not overlap that of the founders.
     List<Integer> voters = founders.stream().map(NodeInfo::id).toList();
     this.identityVotes = new IdentityVotes(voters.stream().filter(id -> id != self).toList());
-    // Settings without cluster.nodes name only this node, which must not admit itself to a cluster.
-    boolean lacksVoters = voters.size() == 1 && maps.map().nodes().size() > 1;
-    if (lacksVoters || !voters.contains(self) || maps.map().node(self) == null) {
+    this.isSoleFounder = voters.size() == 1;
+    this.awaitsSearch = searches && !member && maps.agreedEpoch() == 0;
+    if (!voters.contains(self) || maps.map().node(self) == null) {
       identityVotes.taken(); // only the map can take in who was not there when all began
     }
     this.frames = new IdentityMessages(this, thread);
@@ -135,9 +143,37 @@ final class NodeIdentity implements NodeMessageHandler {
       identityVotes.taken();
       lost = agreed;
     }
-    if (!member && (agreed == store || identityVotes.isComplete())) {
+    if (!member && (agreed == store || isElected())) {
       becomeMember();
     }
+  }
+
+  /**
+   * Whether the founders' votes make this directory a member. A sole founder needs no vote, and so
+   * must not admit itself to a cluster that has other nodes.
+   */
+  private boolean isElected() {
+    return identityVotes.isComplete()
+        && storeInMap(self) == NodeInfo.UNKNOWN
+        && !awaitsSearch
+        && !(knowsOfCluster && maps.agreedEpoch() == 0)
+        && !(isSoleFounder && maps.map().nodes().size() > 1);
+  }
+
+  boolean awaitsSearch() {
+    return awaitsSearch;
+  }
+
+  /** The {@link ClusterSearch} has fetched a map, or has found no cluster. */
+  void onSearchEnded() {
+    awaitsSearch = false;
+    if (isElected()) {
+      admit();
+    }
+  }
+
+  boolean isStopped() {
+    return stopped;
   }
 
   private IOException replaced() {
@@ -226,7 +262,7 @@ final class NodeIdentity implements NodeMessageHandler {
 
   private void begin() {
     started = true;
-    if (!member) {
+    if (!member && !isSoleFounder) {
       log.info(
           "node {} has a new data directory: waiting until {} other nodes have registered it",
           self,
@@ -415,6 +451,10 @@ final class NodeIdentity implements NodeMessageHandler {
       return;
     }
     if (maps.map().node((int) hello.id()) == null) {
+      if (!member && maps.agreedEpoch() == 0 && asMember && epoch > 0) {
+        knowsOfCluster = true; // The sender has joined after the founders, and holds the map.
+        feed.onEpoch(from, epoch);
+      }
       tellMap(from); // it was removed, and may not have heard of it
       return;
     }
@@ -471,7 +511,7 @@ final class NodeIdentity implements NodeMessageHandler {
     }
     if (theirs == store) {
       identityVotes.noted(peer);
-      if (identityVotes.isComplete() && storeInMap(self) == NodeInfo.UNKNOWN) {
+      if (isElected()) {
         admit();
       }
     } else {

@@ -1,5 +1,6 @@
 package io.pontoon.node.server;
 
+import io.netty.util.NetUtil;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
@@ -27,6 +28,7 @@ import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.wal.Fsync;
 import io.pontoon.node.wal.WalConfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +120,11 @@ final class NodeSettings {
             config.get(PlacementConfig.LANE_BUSY) / 100.0,
             config.get(PlacementConfig.MERGE_AFTER),
             packsLeaders(config)));
+  }
+
+  static boolean isLoopback(String host) {
+    InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+    return address == null ? host.equals("localhost") : address.isLoopbackAddress();
   }
 
   /** Settings say 0 for no limit. */

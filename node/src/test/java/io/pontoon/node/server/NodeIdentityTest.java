@@ -133,6 +133,7 @@ class NodeIdentityTest {
         cluster,
         self,
         first.nodes().stream().filter(node -> configured.contains(node.id())).toList(),
+        false,
         files,
         files.save(new NodeFiles.Identity(cluster, self, store, member)),
         maps,

@@ -138,7 +138,14 @@ final class Gate {
   private @Nullable String cluster(CommandSpec spec) {
     // A command that the router answers itself needs no cluster map, provided that every supported
     // cluster version has the command. Scripts and subscriptions do need the map.
-    if (spec.route() == CommandSpec.Route.ROUTER && spec.clusterVersion() < ClusterVersion.FLOOR) {
+    boolean isLocal =
+        spec.route() == CommandSpec.Route.ROUTER && spec.clusterVersion() < ClusterVersion.FLOOR;
+    // INFO and HELLO have the flag LOADING. PING lacks it, and so shows the refusal to probes.
+    String refusal = loop.clients().refusal();
+    if (refusal != null && !(isLocal && spec.has(CommandSpec.Flag.LOADING))) {
+      return refusal;
+    }
+    if (isLocal) {
       return null;
     }
     RouteTable routes = loop.clusterClient().table();

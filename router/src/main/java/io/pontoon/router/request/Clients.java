@@ -40,6 +40,7 @@ public final class Clients {
   private volatile Runnable whenEmpty = () -> {};
   private volatile BackupFiles backupFiles;
   private volatile HealthMonitor health;
+  private volatile String refusal;
 
   public Clients(
       int max, List<RouterLoop> loops, BackupMeters backupMeters, MessageMeters messageMeters) {
@@ -61,6 +62,15 @@ public final class Clients {
   /** Called once, before the first client. */
   public void health(HealthMonitor monitor) {
     health = monitor;
+  }
+
+  /** The error for commands that need the cluster; null while the router may serve it. */
+  public String refusal() {
+    return refusal;
+  }
+
+  public void refuse(String error) {
+    refusal = error;
   }
 
   public BlockedMoves blockedMoves() {

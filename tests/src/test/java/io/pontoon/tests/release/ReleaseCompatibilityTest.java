@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 final class ReleaseCompatibilityTest {
   /**
-   * The releases whose replies are checked here: the newest, and one for each announced Redis version. {@link
-   * ReleaseRepliesTest} checks all releases, at each stage of an upgrade.
+   * The releases whose replies are checked here: the newest, and one for each announced Redis
+   * version. {@link ReleaseRepliesTest} checks all releases, at each stage of an upgrade.
    */
   private static final Set<String> WITH_REPLIES = Set.of("79719b98", "39709de4", "bd25829e");
 

@@ -1,0 +1,202 @@
+package io.pontoon.node.server;
+
+import io.netty.buffer.ByteBuf;
+import io.pontoon.common.config.HostPort;
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.net.PeerHandler;
+import io.pontoon.common.net.PeerLink;
+import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.MapRequest;
+import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.server.directory.CurrentMap;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for an existing cluster before a founder with an empty data directory creates one.
+ *
+ * <p>The votes of the other founders cannot show that a cluster exists if there are no other
+ * founders, or if they have lost their data too. So the search asks every address behind {@code
+ * cluster.seeds}, and leaves time for nodes that know this one to connect. If any of them has a
+ * map, this node takes it and rejoins like any node that has lost its disk.
+ *
+ * <p>A seed that is down looks the same as one that has not had its first start. The search waits
+ * {@code cluster.seed-wait} for it, because a first start must succeed without it. It runs on one
+ * event loop.
+ */
+@NullMarked
+final class ClusterSearch {
+  private static final Logger log = LoggerFactory.getLogger(ClusterSearch.class);
+  private static final long CHECK_NANOS = 50_000_000;
+
+  /** A running node reconnects within this time, even if its last attempt has to time out. */
+  private static final long LISTEN_NANOS = 1_500_000_000;
+
+  /** On loopback a failed attempt is refused at once, and is repeated after 100 ms. */
+  private static final long LISTEN_LOOPBACK_NANOS = 300_000_000;
+
+  /** A seed is empty when every attempt has said so for this long. It exceeds the DNS cache's. */
+  private static final long EMPTY_NANOS = 1_200_000_000;
+
+  private static final long REPORT_NANOS = 5_000_000_000L;
+
+  private final NodeConfig config;
+  private final NodePorts ports;
+  private final CurrentMap maps;
+  private final NodeIdentity identity;
+  private final Scheduler loop;
+  private final int self;
+  private final List<Probe> probes = new ArrayList<>();
+  private final List<PeerLink> links = new ArrayList<>();
+  private long began;
+  private long reportedAt;
+
+  ClusterSearch(NodeConfig config, NodePorts ports, CurrentMap maps, NodeIdentity identity) {
+    this.config = config;
+    this.ports = ports;
+    this.maps = maps;
+    this.identity = identity;
+    this.loop = ports.loops().getFirst();
+    this.self = config.get(NodeConfig.NODE_ID);
+  }
+
+  /** Whether a node with these settings must search if its data directory is empty. */
+  static boolean isNeeded(NodeConfig config) {
+    return !config.joins()
+        && (!config.get(NodeConfig.CLUSTER_SEEDS).isEmpty() || listenNanos(config) > 0);
+  }
+
+  /** Several founders on loopback are a local cluster, whose start should not be delayed. */
+  private static long listenNanos(NodeConfig config) {
+    if (!NodeSettings.isLoopback(config.ownHost())) {
+      return LISTEN_NANOS;
+    }
+    return config.clusterNodes().size() == 1 ? LISTEN_LOOPBACK_NANOS : 0;
+  }
+
+  /** Starts the search if the identity waits for one. The node must already listen. */
+  void start() {
+    if (identity.awaitsSearch()) {
+      loop.execute(this::begin);
+    }
+  }
+
+  private void begin() {
+    began = ports.clock().monotonicNanos();
+    reportedAt = began;
+    // A greeting without a data directory makes no peer register this one.
+    Hello hello = new Hello(Hello.Role.NODE, self, config.clusterName(), NodeInfo.UNKNOWN);
+    for (HostPort seed : config.get(NodeConfig.CLUSTER_SEEDS)) {
+      Probe probe = new Probe(seed);
+      probes.add(probe);
+      links.add(ports.network().connect(loop, probe, hello, probe));
+    }
+    check();
+  }
+
+  private void check() {
+    long now = ports.clock().monotonicNanos();
+    List<HostPort> silent =
+        probes.stream().filter(probe -> !probe.isEmpty).map(probe -> probe.seed).toList();
+    long waitNanos = TimeUnit.MILLISECONDS.toNanos(config.get(NodeConfig.CLUSTER_SEED_WAIT));
+    boolean mayFound =
+        now - began >= listenNanos(config)
+            && (silent.isEmpty() || now - began >= waitNanos)
+            && probes.stream().noneMatch(probe -> probe.hasCluster);
+    if (maps.agreedEpoch() > 0 || mayFound || identity.isStopped()) {
+      if (mayFound && maps.agreedEpoch() == 0 && !silent.isEmpty()) {
+        log.warn(
+            "node {} assumes a first start, because the seeds {} have not answered within"
+                + " cluster.seed-wait",
+            self,
+            silent);
+      }
+      links.forEach(PeerLink::close);
+      ports.files().execute(identity::onSearchEnded);
+      return;
+    }
+    if (now - reportedAt >= REPORT_NANOS) {
+      reportedAt = now;
+      log.warn(
+          "node {} has no data, and waits for the seeds {}, which may hold its cluster; start them,"
+              + " or lower cluster.seed-wait if this is the first start",
+          self,
+          silent);
+    }
+    loop.schedule(this::check, CHECK_NANOS);
+  }
+
+  /**
+   * Asks one seed repeatedly. A name may stand for many nodes, and its link takes their addresses
+   * in turn, so only a series of answers without a failure covers them all.
+   */
+  private final class Probe implements PeerTarget, PeerHandler {
+    private final HostPort seed;
+    private final Set<Long> answering = new HashSet<>();
+    private int answers;
+    private long answersSince;
+    private boolean isAnswered;
+    private boolean isEmpty;
+    private boolean hasCluster;
+
+    Probe(HostPort seed) {
+      this.seed = seed;
+    }
+
+    @Override
+    public InetSocketAddress next() {
+      if (!isAnswered) {
+        answers = 0;
+        isEmpty = false;
+      }
+      isAnswered = false;
+      return InetSocketAddress.createUnresolved(seed.host(), seed.port());
+    }
+
+    @Override
+    public boolean isRight(Hello theirs) {
+      boolean isSelf = theirs.id() == self && theirs.store() == identity.store();
+      if (isSelf) {
+        onEmpty(self);
+      }
+      return !isSelf;
+    }
+
+    /** Every node announces the epoch of its map on a new connection. */
+    @Override
+    public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
+      if (kind == Frame.MAP) {
+        identity.feed().read(from, kind, body);
+      } else if (kind == Frame.ANNOUNCE) {
+        if (Frame.message(IdentityMessages.Announce.class, body).epoch() > 0) {
+          hasCluster = true;
+          from.send(Frame.of(from.alloc(), Frame.MAP_REQUEST, MapRequest.WHOLE));
+        } else {
+          onEmpty(from.hello().id());
+          from.close();
+        }
+      }
+    }
+
+    private void onEmpty(long node) {
+      long now = ports.clock().monotonicNanos();
+      isAnswered = true;
+      answering.add(node);
+      if (answers++ == 0) {
+        answersSince = now;
+      }
+      isEmpty = answers > 2 * answering.size() && now - answersSince >= EMPTY_NANOS;
+    }
+  }
+}

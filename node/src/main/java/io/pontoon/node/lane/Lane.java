@@ -105,8 +105,8 @@ public final class Lane implements ReplicaHost {
   private long wallMillis;
 
   /**
-   * @param askLogThread null when the WAL's thread does all writes. Otherwise the lane does the
-   *     short ones itself, and this asks that thread to do the rest
+   * @param askLogThread wakes the WAL's thread, so that a single lane decides when to sync; null if
+   *     that thread takes each submission at once
    * @param inboxMax how many frames may wait in the inbox; further ones are refused
    */
   public Lane(

@@ -25,7 +25,7 @@ public final class LaneLog {
   private final Lane lane;
   private final Wal wal;
   private final Runnable askLogThread;
-  private final Runnable briefWork;
+  private final Runnable handOver;
   private final ArrayDeque<Submission> free = new ArrayDeque<>();
   private final SharedSync sharedSync = new SharedSync();
   private Submission open;
@@ -51,8 +51,8 @@ public final class LaneLog {
     this.lane = lane;
     this.wal = wal;
     this.askLogThread = askLogThread;
-    Runnable work = this::doBriefWork;
-    this.briefWork = () -> lane.guarded(work);
+    Runnable work = this::handOver;
+    this.handOver = () -> lane.guarded(work);
     this.open = new Submission(lane, wal);
   }
 
@@ -133,14 +133,13 @@ public final class LaneLog {
   }
 
   /**
-   * If the lane writes the WAL itself, schedules that as the last task on its thread. Everything
-   * that need not wait for the disk has been sent by then, also replies to clients served on this
-   * thread.
+   * If the WAL's thread works only when asked, schedules the request as the last task on this
+   * thread. One sync then covers all cycles of this turn of the loop.
    */
   void write() {
     if (askLogThread != null && !planned) {
       planned = true;
-      lane.loop().executeLast(briefWork);
+      lane.loop().executeLast(handOver);
     }
   }
 
@@ -166,19 +165,21 @@ public final class LaneLog {
     return any;
   }
 
-  /** Does the short writes, and asks the WAL's thread for the rest. */
-  private void doBriefWork() {
+  /**
+   * Wakes the WAL's thread. The lane never writes or syncs itself, however fast the disk has been,
+   * because any call can hang, and reads and heartbeats would wait with it.
+   */
+  private void handOver() {
     planned = false;
-    long began = lane.monotonicNanos();
-    long delay = sharedSync.delay(began);
+    long delay = sharedSync.delay(lane.monotonicNanos());
     if (delay > 0) {
       wakeAfter(delay);
       return;
     }
-    if (!wal.doBriefWork()) {
+    if (wal.hasWork()) {
       askLogThread.run();
     }
-    sharedSync.synced(lane.monotonicNanos() - began);
+    sharedSync.synced(wal.awaitedSyncNanos());
   }
 
   private void wakeAfter(long nanos) {

@@ -43,8 +43,7 @@ import org.slf4j.LoggerFactory;
  * A running node: a {@link NodeCore} on the machine's own clocks, files and sockets.
  *
  * <p>Threads: one event loop for each lane, on which the node's own clients may be served, too, one
- * for snapshots and other files, one for the controller, and one for the log, which does little
- * when there is only one lane.
+ * for snapshots and other files, one for the controller, and one for the log.
  */
 public final class Node implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(Node.class);

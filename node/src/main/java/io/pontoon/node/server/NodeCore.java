@@ -238,7 +238,7 @@ public final class NodeCore {
         new Relocations(() -> membership.moved(maps.map()), membership.finder(), lanes);
     nodeIdentity.attach(lanes, controllerEndpoint, standing, relocations);
     listener = membership.network().listen(address, hello(), lanes::connection);
-    ports.log().start(wal, laneWrites(), this::fail);
+    ports.log().start(wal, hasOneLane(), this::fail);
     for (Lane lane : lanes.all()) {
       int tick = config.get(NodeConfig.RAFT_TICK);
       lane.mapChanged(maps.map(), nodeIdentity.isMember());
@@ -381,7 +381,7 @@ public final class NodeCore {
     return new WarmUp(ports.clock(), config.get(NodeConfig.WARM_UP_MAX));
   }
 
-  private boolean laneWrites() {
+  private boolean hasOneLane() {
     return ports.loops().size() == 1;
   }
 
@@ -466,7 +466,7 @@ public final class NodeCore {
               id(),
               parts,
               loop,
-              laneWrites() ? ports.log()::ask : null,
+              hasOneLane() ? ports.log()::ask : null,
               config.get(NodeConfig.LANE_INBOX_MAX),
               maps.map()));
     }

@@ -16,12 +16,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * The log of a node: all its groups in one sequence of segment files, one {@code fdatasync} for
  * whatever all lanes have submitted meanwhile.
  *
- * <p>Threads: {@link #submit}, {@link #status}, {@link #failure} any; {@link #doWork} and {@link
- * #doBriefWork} any, one after another; {@link #await}, {@link #close} the log's own thread; {@link
- * #maintain} one other, or the same. The log makes no threads: a runner is {@code while (running)
- * if (wal.doWork() == 0) wal.await(nanos)}, and the simulator calls {@code doWork} when it likes.
- * Never interrupt the log's thread or the one that maintains it: an interrupt during file work
- * closes the file under it. To stop, clear the runner's flag and let {@code await} run out.
+ * <p>Threads: {@link #submit}, {@link #status}, {@link #failure}, {@link #hasWork} any; {@link
+ * #doWork} any but a lane, one after another; {@link #await}, {@link #close} the log's own thread;
+ * {@link #maintain} one other, or the same. The log makes no threads: a runner is {@code while
+ * (running) if (wal.doWork() == 0) wal.await(nanos)}, and the simulator calls {@code doWork} when
+ * it likes. Never interrupt the log's thread or the one that maintains it: an interrupt during file
+ * work closes the file under it. To stop, clear the runner's flag and let {@code await} run out.
  *
  * <p>The first failed write or sync kills the log: pending and later batches are told the failure,
  * nothing is tried again. After a failed sync the kernel may have dropped the bytes and still
@@ -31,12 +31,6 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class Wal implements Closeable {
   private static final long SECOND = 1_000_000_000L;
-
-  /** What a lane writes itself: about as much as takes no longer than the sync behind it. */
-  private static final long BRIEF_BYTES = 1 << 20;
-
-  /** A disk that took longer is left to a thread of its own, until it is quick again. */
-  private static final long BRIEF_NANOS = 20_000_000;
 
   private final WalConfig config;
   private final Clock clock;
@@ -66,8 +60,8 @@ public final class Wal implements Closeable {
   private volatile boolean stalled;
   private volatile long openBytes;
 
-  private boolean unsynced;
-  private long unsyncedSince;
+  private volatile boolean unsynced;
+  private volatile long unsyncedSince;
   private boolean released;
   private volatile WalStatus status;
   private volatile Exception failure;
@@ -163,28 +157,16 @@ public final class Wal implements Closeable {
   }
 
   /**
-   * {@link #doWork} for a lane that writes the log itself and must not be held up for long. Returns
-   * false, and does nothing, when there is much to write, when the disk was slow the last time, or
-   * when another thread is at it: then that thread, or one that is asked now, has to do it.
+   * Whether {@link #doWork} has batches to write or a sync is due. A log that waits for space has
+   * none, because its maintainer asks again when there may be some. Any thread.
    */
-  public boolean doBriefWork() {
-    if (stalled) {
-      return true; // whoever maintains the log asks for it when there may be space
-    }
-    if (waitingBytes() > BRIEF_BYTES
-        || segments.lastSyncNanos() > BRIEF_NANOS && queue.size() > 0
-        || !writing.tryLock()) {
-      return queue.isEmpty();
-    }
-    try {
-      if (segments.rollsFor(waitingBytes())) {
-        return false;
-      }
-      writeAll();
-      return true;
-    } finally {
-      writing.unlock();
-    }
+  public boolean hasWork() {
+    return !stalled && (!queue.isEmpty() || nanosUntilSync() <= 0);
+  }
+
+  /** How long the last sync took, if batches wait for syncs; otherwise 0. Any thread. */
+  public long awaitedSyncNanos() {
+    return config.fsync() == Fsync.ALWAYS ? segments.lastSyncNanos() : 0;
   }
 
   /**
@@ -261,11 +243,6 @@ public final class Wal implements Closeable {
   /** Whether what was submitted waits for space on the disk. Any thread. */
   public boolean isStalled() {
     return stalled;
-  }
-
-  /** Bytes submitted and not yet taken to be written. */
-  private long waitingBytes() {
-    return submittedBytes.get() - takenBytes.get();
   }
 
   /** The position up to which the log is synced. No later start finds less. Any thread. */
@@ -370,8 +347,8 @@ public final class Wal implements Closeable {
     if (config.fsync() == Fsync.ALWAYS) {
       segments.sync();
     } else if (!unsynced) {
-      unsynced = true;
       unsyncedSince = clock.monotonicNanos();
+      unsynced = true;
     }
     if (segments.current().number != segment) {
       status = segments.status();

@@ -19,6 +19,7 @@ final class DiskTiming implements DiskWatcher {
   private final long syncNanos;
   private long syncs;
   private int slowness = 1;
+  private long syncDelay;
 
   DiskTiming(SimWorld world, SimNode node, SimRandom chance, long syncNanos) {
     this.world = world;
@@ -31,6 +32,18 @@ final class DiskTiming implements DiskWatcher {
     slowness = factor;
   }
 
+  /**
+   * Adds this time to each sync of a lane or of the WAL's thread. That thread waits before its
+   * work, because a lane that is woken by slow work stands still until the work has ended.
+   */
+  void syncDelay(long nanos) {
+    syncDelay = nanos;
+  }
+
+  long syncDelay() {
+    return syncDelay;
+  }
+
   @Override
   public void onWrite(String path, long position, int bytes) {
     world.spend(slowness * (WRITE_NANOS + bytes / 1024 * NANOS_A_KIB));
@@ -41,6 +54,9 @@ final class DiskTiming implements DiskWatcher {
   @Override
   public void onSync(String path) {
     syncs++;
+    if (syncDelay > 0 && node.loops().stream().anyMatch(world::isRunning)) {
+      world.spend(syncDelay);
+    }
     world.spend(slowness * (syncNanos / 4 + chance.around(syncNanos)));
     world.trace().mix(path.length());
     world.say(() -> node + " syncs " + path);

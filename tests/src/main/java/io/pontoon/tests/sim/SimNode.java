@@ -573,7 +573,11 @@ public final class SimNode extends SimProcess {
     public void ask() {
       if (!asked) {
         asked = true;
-        thread.execute(this::work);
+        if (timing.syncDelay() > 0) {
+          thread.schedule(this::work, timing.syncDelay());
+        } else {
+          thread.execute(this::work);
+        }
       }
     }
 

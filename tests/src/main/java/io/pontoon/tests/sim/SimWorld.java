@@ -298,6 +298,11 @@ public final class SimWorld {
     after(0, what);
   }
 
+  /** Whether the work in hand is this thread's. */
+  boolean isRunning(SimThread thread) {
+    return current == thread;
+  }
+
   /** The work in hand takes so much longer. */
   void spend(long nanos) {
     if (current != null) {

@@ -87,7 +87,7 @@ public final class SharedSync {
     return 0;
   }
 
-  /** Called when the lane has synced the submitted entries, which took {@code nanos}. */
+  /** Called when the lane has asked for a sync. The last one took {@code nanos}. */
   public void synced(long nanos) {
     if (hasUnsynced) {
       hasUnsynced = false;

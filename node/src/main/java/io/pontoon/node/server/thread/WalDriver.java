@@ -8,7 +8,7 @@ public interface WalDriver {
   /**
    * Begins.
    *
-   * @param onlyWhenAsked the lane writes too, and asks for what would hold it up
+   * @param onlyWhenAsked the only lane decides when to write
    * @param fatal told when the log is broken
    */
   void start(Wal wal, boolean onlyWhenAsked, Consumer<Exception> fatal);

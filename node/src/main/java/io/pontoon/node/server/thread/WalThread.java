@@ -4,7 +4,7 @@ import io.pontoon.node.wal.Wal;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** The thread that writes the log: all of it, or with one lane only what that lane asks for. */
+/** The thread that writes the log: at once, or with one lane when that lane asks. */
 public final class WalThread implements WalDriver {
   private static final long IDLE_NANOS = 100_000_000;
 

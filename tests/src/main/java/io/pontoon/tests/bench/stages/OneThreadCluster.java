@@ -54,7 +54,9 @@ final class OneThreadCluster implements AutoCloseable {
   final ByteBufAllocator buffers;
   final RouterCore router;
 
-  /** Gossip, snapshots and the controller, which have their own threads in real processes. */
+  /**
+   * Gossip, the WAL, snapshots and the controller, which have their own threads in real processes.
+   */
   private final Stage background = new Stage(time);
 
   private final MemoryNetwork network;

@@ -3,6 +3,7 @@ package io.pontoon.router;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.option.ConfigOption;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
@@ -282,7 +283,7 @@ public final class RouterCore {
 
   /** Becomes a member of the cluster; once clients can reach it. */
   public void join() {
-    join("", config.get(RouterConfig.BIND) + ":" + port.getAsInt());
+    join("", HostPort.text(config.get(RouterConfig.BIND), port.getAsInt()));
   }
 
   /** As {@link #join()}, and announces the address of a Sentinel port. */

@@ -117,7 +117,7 @@ final class RouterMembership {
             "",
             sentinel,
             clients,
-            metrics < 0 ? "" : config.get(RouterConfig.METRICS_BIND) + ":" + metrics,
+            metrics < 0 ? "" : HostPort.text(config.get(RouterConfig.METRICS_BIND), metrics),
             Member.About.ownVersion());
     return Member.self(Hello.Role.ROUTER, id, about, 0, ports.clock().monotonicNanos());
   }

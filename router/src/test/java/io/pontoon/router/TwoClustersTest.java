@@ -70,10 +70,7 @@ class TwoClustersTest {
       assertEquals("+PONG", client.call("PING"));
 
       original.silent(false);
-      long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-      while (client.call("PING").equals("+PONG") && System.nanoTime() - deadline < 0) {
-        Thread.sleep(50);
-      }
+      client.await(reply -> !reply.equals("+PONG"), "PING");
       String error = client.call("GET", "k");
       assertTrue(error.startsWith("-CLUSTERDOWN cluster.nodes leads to two clusters"), error);
       assertFalse(router.isReady());

@@ -146,7 +146,7 @@ final class Aliases {
     try {
       URI parsed = new URI(url);
       if ("http".equals(parsed.getScheme()) && parsed.getHost() != null && parsed.getPort() > 0) {
-        return HostPort.parse(parsed.getHost() + ":" + parsed.getPort());
+        return HostPort.parse(HostPort.text(parsed.getHost(), parsed.getPort()));
       }
     } catch (URISyntaxException e) {
       // Reported by the throw below.

@@ -26,8 +26,14 @@ public record HostPort(String host, int port) {
         "'" + text + "' is not of the form host:port, for example 127.0.0.1:7001");
   }
 
+  /** Writes an address as URLs and settings have it: an IPv6 address stands in brackets. */
+  public static String text(String host, int port) {
+    boolean needsBrackets = host.indexOf(':') >= 0 && !host.startsWith("[");
+    return (needsBrackets ? "[" + host + "]" : host) + ":" + port;
+  }
+
   @Override
   public String toString() {
-    return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+    return text(host, port);
   }
 }

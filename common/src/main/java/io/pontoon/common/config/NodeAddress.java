@@ -79,7 +79,6 @@ public record NodeAddress(int id, String host, int port, String zone) {
   /** As it is written in the configuration. */
   @Override
   public String toString() {
-    String shown = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-    return id + "@" + shown + ":" + port + (zone.isEmpty() ? "" : "/" + zone);
+    return id + "@" + HostPort.text(host, port) + (zone.isEmpty() ? "" : "/" + zone);
   }
 }

@@ -307,9 +307,7 @@ public record ValueKind<T>(
                 + " and "
                 + node.id()
                 + " have the same address "
-                + node.host()
-                + ":"
-                + node.port());
+                + HostPort.text(node.host(), node.port()));
       }
     }
     return node;

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.http.AcceptHeader;
 import io.pontoon.common.http.HttpEndpoint;
@@ -181,7 +182,7 @@ public final class MetricsServer implements AutoCloseable {
       return new MetricsServer(address, List.copyOf(sources), unready, readers, others);
     } catch (IOException e) {
       throw new StartupException(
-          "metrics.port: cannot listen on " + bind + ":" + port + ": " + e.getMessage(), e);
+          "metrics.port: cannot listen on " + HostPort.text(bind, port) + ": " + e.getMessage(), e);
     }
   }
 

@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.protocol.Hello;
@@ -78,9 +79,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
     if (!bound.isSuccess()) {
       throw new java.io.UncheckedIOException(
           "cannot listen on "
-              + address.getHostString()
-              + ":"
-              + address.getPort()
+              + HostPort.text(address.getHostString(), address.getPort())
               + ": "
               + ErrorText.ofBind(bound.cause()),
           new java.io.IOException(bound.cause()));

@@ -1,5 +1,6 @@
 package io.pontoon.common.topology;
 
+
 /**
  * A node as the map knows it.
  *
@@ -27,7 +28,8 @@ public record NodeInfo(
 
   public NodeInfo {
     if (id < 1 || port < 1 || port > 65_535 || host.isEmpty()) {
-      throw new IllegalArgumentException("not a node: id " + id + " at " + host + ":" + port);
+      throw new IllegalArgumentException(
+          "not a node: id " + id + " at host " + host + ", port " + port);
     }
   }
 

@@ -54,4 +54,11 @@ class HostPortTest {
             () -> NodeConfig.read(null, Map.of(), Map.of("seeds", "a:7001,b")));
     assertTrue(refused.getMessage().contains("'b'"), refused.getMessage());
   }
+
+  @Test
+  void anIpv6AddressIsWrittenInBracketsOnce() {
+    assertEquals("[::]:8080", HostPort.text("::", 8080));
+    assertEquals("[::1]:8080", HostPort.text("[::1]", 8080));
+    assertEquals("db1:8080", HostPort.text("db1", 8080));
+  }
 }

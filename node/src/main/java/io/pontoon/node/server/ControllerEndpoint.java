@@ -1,6 +1,7 @@
 package io.pontoon.node.server;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.AdminRequest;
@@ -198,9 +199,7 @@ final class ControllerEndpoint {
       return "node "
           + known.id()
           + " already exists, at "
-          + known.host()
-          + ":"
-          + known.port()
+          + HostPort.text(known.host(), known.port())
           + "; give this one another node.id";
     }
     for (NodeInfo node : map.nodes()) {
@@ -208,9 +207,7 @@ final class ControllerEndpoint {
           && node.port() == request.port()
           && node.host().equals(request.host())) {
         return "its address "
-            + request.host()
-            + ":"
-            + request.port()
+            + HostPort.text(request.host(), request.port())
             + " is that of node "
             + node.id();
       }

@@ -1,6 +1,7 @@
 package io.pontoon.node.server;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.choice.Switch;
@@ -81,10 +82,9 @@ public final class Node implements AutoCloseable {
       throws StartupException {
     if (isOpenToStrangers(config)) {
       logger.warn(
-          "anyone who reaches {}:{} has full access, regardless of passwords; require a peer secret"
+          "anyone who reaches {} has full access, regardless of passwords; require a peer secret"
               + " (cluster.secret-file) or TLS between peers",
-          config.get(NodeConfig.NODE_BIND),
-          config.get(NodeConfig.NODE_PORT));
+          HostPort.text(config.get(NodeConfig.NODE_BIND), config.get(NodeConfig.NODE_PORT)));
     }
     Disk disk = null;
     try {

@@ -146,7 +146,7 @@ final class NodeMembership {
             config.get(NodeConfig.NODE_ZONE),
             new HostPort(config.ownHost(), config.get(NodeConfig.NODE_PORT)).toString(),
             "",
-            metrics < 0 ? "" : config.get(NodeConfig.METRICS_BIND) + ":" + metrics,
+            metrics < 0 ? "" : HostPort.text(config.get(NodeConfig.METRICS_BIND), metrics),
             Member.About.ownVersion());
     return Member.self(
         Hello.Role.NODE,

@@ -254,13 +254,11 @@ final class DevCommand implements Callable<Integer> {
                   Components.metrics(
                       bind, metricsPort, "dev", parts, tls, shutdown::isAsked, () -> false))
               .port();
-      out.println("metrics: http://" + bind + ":" + found + "/metrics");
+      out.println("metrics: http://" + HostPort.text(bind, found) + "/metrics");
       out.println(
           "console: "
               + (tls.clients() == null ? "http://" : "https://")
-              + bind
-              + ":"
-              + found
+              + HostPort.text(bind, found)
               + "/");
     }
     return router.port();

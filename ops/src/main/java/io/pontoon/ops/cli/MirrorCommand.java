@@ -1,5 +1,6 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.MirrorConfig;
 import io.pontoon.common.config.StartupException;
@@ -144,7 +145,7 @@ final class MirrorCommand implements Callable<Integer> {
             shutdown.closing(
                 Components.metrics(
                     bind, port, name, List.of(mirror), tls, shutdown::isAsked, () -> false));
-        out.println("metrics: http://" + bind + ":" + metrics.port() + "/metrics");
+        out.println("metrics: http://" + HostPort.text(bind, metrics.port()) + "/metrics");
       }
     } catch (StartupException refused) {
       shutdown.closeAll();

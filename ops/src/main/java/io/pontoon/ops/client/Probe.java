@@ -1,5 +1,6 @@
 package io.pontoon.ops.client;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.env.ErrorText;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -56,7 +57,10 @@ public final class Probe {
     Map<String, String> found = new HashMap<>();
     try {
       URLConnection connection =
-          URI.create("http://" + address.getHostString() + ":" + address.getPort() + "/metrics")
+          URI.create(
+                  "http://"
+                      + HostPort.text(address.getHostString(), address.getPort())
+                      + "/metrics")
               .toURL()
               .openConnection();
       connection.setConnectTimeout(CONNECT_MILLIS);

@@ -1,5 +1,6 @@
 package io.pontoon.ops.local;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
@@ -79,7 +80,7 @@ final class ClusterFiles {
             .map(e -> e.getKey() + ": " + e.getValue() + "\n")
             .collect(Collectors.joining()));
     NodeConfig config = NodeConfig.read(file, Map.of(), Map.of());
-    String address = id + "@" + config.get(NodeConfig.NODE_HOST) + ":" + port;
+    String address = id + "@" + HostPort.text(config.get(NodeConfig.NODE_HOST), port);
     for (LocalProcess router : routers) {
       List<String> known = known(router);
       known.add(address);
@@ -117,7 +118,7 @@ final class ClusterFiles {
     List<String> seeds = new ArrayList<>();
     for (LocalProcess node : nodes) {
       InetSocketAddress address = node.address();
-      seeds.add(LocalCluster.quoted(address.getHostString() + ":" + address.getPort()));
+      seeds.add(LocalCluster.quoted(HostPort.text(address.getHostString(), address.getPort())));
     }
     return "[" + String.join(", ", seeds) + "]";
   }

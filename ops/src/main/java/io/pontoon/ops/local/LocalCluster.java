@@ -1,5 +1,6 @@
 package io.pontoon.ops.local;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -377,6 +378,6 @@ public final class LocalCluster {
   }
 
   private static String text(InetSocketAddress address) {
-    return address.getHostString() + ":" + address.getPort();
+    return HostPort.text(address.getHostString(), address.getPort());
   }
 }

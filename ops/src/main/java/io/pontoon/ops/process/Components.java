@@ -2,6 +2,7 @@ package io.pontoon.ops.process;
 
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.AuthConfig;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -238,7 +239,13 @@ public final class Components {
               ? "stop the process that uses the port, or choose another"
               : "choose an address of this machine and a port that this user may bind";
       throw new StartupException(
-          setting + ": cannot listen on " + bind + ":" + port + ": " + reason + "; " + remedy,
+          setting
+              + ": cannot listen on "
+              + HostPort.text(bind, port)
+              + ": "
+              + reason
+              + "; "
+              + remedy,
           taken);
     }
   }

@@ -1,5 +1,6 @@
 package io.pontoon.ops.process;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.LogConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
@@ -144,7 +145,8 @@ public enum Serving {
                     started.tls,
                     shutdown::isAsked,
                     started.readyAnyway));
-        out.println("metrics: http://" + started.metricsBind + ":" + metrics.port() + "/metrics");
+        out.println(
+            "metrics: http://" + HostPort.text(started.metricsBind, metrics.port()) + "/metrics");
       }
       out.flush();
     } catch (StartupException e) {

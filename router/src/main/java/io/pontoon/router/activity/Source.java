@@ -1,5 +1,6 @@
 package io.pontoon.router.activity;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
@@ -41,7 +42,7 @@ record Source(int node, String member, String address, String obstacle) {
     for (NodeInfo node : map == null ? List.<NodeInfo>of() : map.nodes()) {
       if (!node.clients().isNone()) {
         String name = Member.name(Hello.Role.NODE, node.id());
-        String address = node.host() + ":" + node.clients().first();
+        String address = HostPort.text(node.host(), node.clients().first());
         all.add(new Source(node.id(), name, address, obstacles.getOrDefault(name, "")));
       }
     }

@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.EventExecutor;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.net.NettyLoops;
@@ -101,9 +102,7 @@ public final class ClientServer {
     if (!bound.isSuccess()) {
       throw new StartupException(
           "cannot listen for clients on "
-              + host
-              + ":"
-              + port
+              + HostPort.text(host, port)
               + ": "
               + ErrorText.ofBind(bound.cause()));
     }

@@ -3,6 +3,7 @@ package io.pontoon.router.console;
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.option.ConfigOption;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
@@ -45,12 +46,12 @@ final class MapChanges {
   private void compareNodes() {
     for (NodeInfo node : next.nodes()) {
       NodeInfo before = old.node(node.id());
-      String address = node.host() + ":" + node.port();
+      String address = HostPort.text(node.host(), node.port());
       if (before == null) {
         add("node" + node.id() + " joined at " + address);
       } else if (before.state() != node.state()) {
         add("node" + node.id() + (node.isActive() ? " is active again" : " is leaving"));
-      } else if (!address.equals(before.host() + ":" + before.port())) {
+      } else if (!address.equals(HostPort.text(before.host(), before.port()))) {
         add("node" + node.id() + " moved to " + address);
       }
     }

@@ -2,6 +2,7 @@ package io.pontoon.router.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.NodeProgress;
@@ -35,7 +36,7 @@ final class TopologyJson {
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       JsonObject node = new JsonObject();
       node.addProperty("id", answer.node().id());
-      node.addProperty("address", answer.node().host() + ":" + answer.node().port());
+      node.addProperty("address", HostPort.text(answer.node().host(), answer.node().port()));
       node.addProperty("zone", answer.node().zone());
       node.addProperty(
           "state", health.of(answer.node().id()).state().name().toLowerCase(Locale.ROOT));

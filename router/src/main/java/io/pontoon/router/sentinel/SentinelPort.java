@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
 import io.pontoon.common.acl.PasswordHash;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
@@ -94,8 +95,8 @@ final class SentinelPort {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new StartupException(
-          "sentinel.port: cannot listen on %s:%d: %s"
-              .formatted(host, port, ErrorText.ofBind(bound.cause())));
+          "sentinel.port: cannot listen on %s: %s"
+              .formatted(HostPort.text(host, port), ErrorText.ofBind(bound.cause())));
     }
     return bound.channel();
   }

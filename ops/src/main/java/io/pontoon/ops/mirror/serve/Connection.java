@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.SocketChannel;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
@@ -59,7 +60,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.log = log;
     InetSocketAddress peer = Objects.requireNonNull(channel.remoteAddress());
     host = peer.getAddress().getHostAddress();
-    name = host + ":" + peer.getPort();
+    name = HostPort.text(host, peer.getPort());
     options = new SyncOptions(host);
     isAuthenticated = !commands.needPassword();
   }

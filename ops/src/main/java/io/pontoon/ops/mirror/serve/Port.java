@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.socket.AcceptFailures;
@@ -58,9 +59,10 @@ final class Port {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new StartupException(
-          "mirror.port: cannot listen on %s:%d: %s; choose another port or address"
+          "mirror.port: cannot listen on %s: %s; choose another port or address"
               .formatted(
-                  address.getHostString(), address.getPort(), ErrorText.ofBind(bound.cause())),
+                  HostPort.text(address.getHostString(), address.getPort()),
+                  ErrorText.ofBind(bound.cause())),
           bound.cause());
     }
     return bound.channel();

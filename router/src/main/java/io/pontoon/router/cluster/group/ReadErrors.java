@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster.group;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.ClusterMap;
@@ -30,7 +31,7 @@ final class ReadErrors {
     String who =
         info == null
             ? "a node that is not in the map"
-            : "node " + node + " (" + info.host() + ":" + info.port() + ")";
+            : "node " + node + " (" + HostPort.text(info.host(), info.port()) + ")";
     return Failure.of(
         "CLUSTERDOWN ALL cannot be met: "
             + who

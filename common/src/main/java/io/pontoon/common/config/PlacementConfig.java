@@ -116,7 +116,7 @@ public final class PlacementConfig {
           "rebalance.slots-per-second",
           integer("slots", 0, 100_000),
           "0",
-          "maximum slot moves started per second in the cluster; 0: 150 for each active node");
+          "maximum slot moves started per second in the cluster; 0: 400 for each active node");
   public static final Setting<Integer> GROUP_LINGERS =
       Setting.of(
           "rebalance.group-lingers",

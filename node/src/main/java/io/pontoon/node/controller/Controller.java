@@ -15,6 +15,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.Load;
 import io.pontoon.node.placement.LoadReport;
@@ -54,7 +55,7 @@ public final class Controller {
   private static final long MILLI = 1_000_000;
 
   /** The slot moves that start in a second for each active node, unless a rate is configured. */
-  private static final int SLOTS_PER_NODE_SECOND = 150;
+  private static final int SLOTS_PER_NODE_SECOND = 400;
 
   /** A plan is made anew after so long though nothing is known to have changed: who leads may. */
   private static final long ANEW_NANOS = 3_000_000_000L;
@@ -321,9 +322,26 @@ public final class Controller {
       starting.add(ready.poll());
     }
     if (inWaves) {
-      waves.started(starting, now);
+      waves.started(starting, commandsPerSecond(starting), now);
     }
     starting.forEach(around::request);
+  }
+
+  /** Estimates how often clients use these slots, from an even spread within each group. */
+  private double commandsPerSecond(List<MapChange.Depart> departs) {
+    if (departs.isEmpty()) {
+      return 0;
+    }
+    SlotOwners owners = around.map().slots();
+    Map<Integer, Integer> owned = new TreeMap<>();
+    for (int slot = 0; slot < SlotOwners.SLOTS; slot++) {
+      owned.merge(owners.of(slot), 1, Integer::sum);
+    }
+    double sum = 0;
+    for (MapChange.Depart depart : departs) {
+      sum += (double) reports.work(depart.from()) / owned.getOrDefault(depart.from(), 1);
+    }
+    return sum;
   }
 
   /** Returns whether a wave has just ended; the next one then needs a new plan. */

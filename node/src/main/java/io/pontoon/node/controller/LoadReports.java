@@ -28,6 +28,7 @@ final class LoadReports {
   private final TreeMap<Integer, Received> latest = new TreeMap<>();
   private final TreeMap<Integer, Long> askedSince = new TreeMap<>();
   private final TreeMap<Integer, Long> groupBytes = new TreeMap<>();
+  private final TreeMap<Integer, Long> groupWork = new TreeMap<>();
   private final TreeSet<Integer> withLateReplies = new TreeSet<>();
   private boolean groupsCounted;
   private boolean hasWork;
@@ -96,6 +97,12 @@ final class LoadReports {
     return groupBytes.getOrDefault(group, 0L);
   }
 
+  /** The plain commands per second that a group's leaders have served in the last seconds. */
+  long work(int group) {
+    countGroups();
+    return groupWork.getOrDefault(group, 0L);
+  }
+
   /** See {@link LoadReport.Group#hasLateReplies}. */
   boolean hasLateReplies(int group) {
     countGroups();
@@ -114,11 +121,13 @@ final class LoadReports {
     }
     groupsCounted = true;
     groupBytes.clear();
+    groupWork.clear();
     withLateReplies.clear();
     hasWork = false;
     for (Received received : latest.values()) {
       for (LoadReport.Group group : received.report.groups()) {
         groupBytes.merge(group.id(), group.bytes(), Math::max);
+        groupWork.merge(group.id(), group.work(), Long::sum);
         hasWork |= group.work() > 0;
         if (group.hasLateReplies()) {
           withLateReplies.add(group.id());

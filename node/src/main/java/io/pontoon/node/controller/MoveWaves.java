@@ -8,13 +8,17 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Starts slot moves in waves, with a pause after each wave. A client connection that many callers
  * share stalls whenever it uses a frozen slot. Freezing many slots together stalls that connection
- * no longer than freezing one slot. Used on the controller's thread; times are monotonic
+ * no longer than freezing one slot. A pause is only as long as the clients' load requires, because
+ * a few commands rarely meet a frozen slot. Used on the controller's thread; times are monotonic
  * nanoseconds.
  */
 @NullMarked
 final class MoveWaves {
-  /** A pause is this many times as long as the wave before it. */
-  private static final int PAUSE_FACTOR = 4;
+  /** A wave and its pause last this many times as long as the wave may stall a connection. */
+  private static final int CYCLE_PER_STALL = 5;
+
+  /** Slots are frozen for about this share of a wave. They stay available while they are copied. */
+  private static final double FROZEN_SHARE = 0.5;
 
   /**
    * The longest pause after a wave. A long wave needs no longer pause: it spends most of its time
@@ -35,13 +39,16 @@ final class MoveWaves {
   private long startedAt;
   private long endedAt;
   private long pause;
+  private double commandsPerSecond;
 
   boolean isDue(long now) {
     return moving.isEmpty() && (pause == 0 || now - endedAt >= pause);
   }
 
-  void started(List<MapChange.Depart> departs, long now) {
+  /** {@code commandsPerSecond} is the rate at which clients use the departing slots. */
+  void started(List<MapChange.Depart> departs, double commandsPerSecond, long now) {
     moving = departs;
+    this.commandsPerSecond = commandsPerSecond;
     startedAt = now;
   }
 
@@ -57,11 +64,20 @@ final class MoveWaves {
       return false;
     }
 
-    long full = Math.min(PAUSE_MAX_NANOS, PAUSE_FACTOR * nanos);
+    long full = Math.clamp(CYCLE_PER_STALL * stallNanos(nanos) - nanos, 0, PAUSE_MAX_NANOS);
     pause = isOverdue ? 0 : full * Math.min(moving.size(), NOTICED_SLOTS) / NOTICED_SLOTS;
     endedAt = now;
     moving = List.of();
     return true;
+  }
+
+  /**
+   * The expected stall of a connection that carries all commands. They arrive at random times, and
+   * the first one for a frozen slot waits until the wave ends.
+   */
+  private long stallNanos(long waveNanos) {
+    double hits = commandsPerSecond * FROZEN_SHARE * waveNanos / 1e9;
+    return hits == 0 ? 0 : (long) (waveNanos * (1 + StrictMath.expm1(-hits) / hits));
   }
 
   /** How long the last wave took. */

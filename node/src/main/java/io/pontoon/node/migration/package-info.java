@@ -16,9 +16,11 @@
  *
  * <h2>Waves</h2>
  *
- * <p>While clients are active, slots move in waves of about 125 ms, each followed by a pause four
- * times as long, up to 600 ms. A shared connection waits for every frozen slot that it meets, so it
- * loses the time in which any slots are frozen, however many they are.
+ * <p>While clients are active, slots move in waves of about 125 ms. A shared connection waits for
+ * every frozen slot that it meets, so a busy one loses the time in which any slots are frozen,
+ * however many they are. The pause after a wave keeps that loss to a fifth of its time: it is up to
+ * four times as long as the wave and at most 600 ms, and there is none if the reported load would
+ * rarely meet a frozen slot.
  *
  * <h2>The path of a moving slot</h2>
  *

@@ -241,9 +241,12 @@ final class NetworkFaults {
     fill(cluster);
     try (SteadyClients clients = warmClients(cluster, List.of(1), SteadyClients.SMALL)) {
       double start = Run.seconds();
+      Duration used = cluster.hosts().processorTime();
       cluster.ask(1, "SHARDS", "ADD", "1");
       boolean isDone = cluster.await(PATIENCE, () -> hasSplit(cluster));
       double seconds = Run.seconds() - start;
+      used = cluster.hosts().processorTime().minus(used);
+      run.log("all processes used %.1f s of processor time".formatted(used.toMillis() / 1e3));
       finish(cluster, clients);
       return isDone ? seconds : NO_END;
     }

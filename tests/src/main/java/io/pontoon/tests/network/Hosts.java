@@ -206,6 +206,13 @@ public final class Hosts implements AutoCloseable {
     return Files.readString(home(process).resolve("log"), StandardCharsets.ISO_8859_1);
   }
 
+  /** The processor time that the running processes of all hosts have used. */
+  public Duration processorTime() {
+    return processes.values().stream()
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
   /** Throws, with its log, if a process has ended. */
   public void requireAlive() throws IOException {
     for (Map.Entry<String, Process> each : processes.entrySet()) {

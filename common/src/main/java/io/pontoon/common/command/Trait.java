@@ -93,6 +93,8 @@ public enum Trait {
   SECRET_AUTH_OPTION,
   /** MONITOR and SLOWLOG redact the values of security settings. */
   SECRET_SETTINGS,
+  /** Its arguments hold another command, whose secrets MONITOR and SLOWLOG redact. */
+  WRAPS_COMMAND,
   /**
    * The audit log records the command, although it is neither in {@code @admin} nor a keyless
    * write.

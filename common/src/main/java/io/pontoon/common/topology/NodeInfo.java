@@ -1,6 +1,5 @@
 package io.pontoon.common.topology;
 
-
 /**
  * A node as the map knows it.
  *

@@ -24,7 +24,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TerminalShell {
   private static final Pattern SECRET =
-      Pattern.compile("(?i)(?:^|[\\s'\"])(?:auth2?|setuser|requirepass|masterauth)(?:[\\s'\"]|$)");
+      Pattern.compile(
+          "(?i)(?:^|[\\s'\"])(?:auth2?|signup|setuser|requirepass|masterauth)(?:[\\s'\"]|$)");
 
   private TerminalShell() {}
 

@@ -207,7 +207,7 @@ class ShellTest {
     for (String line : List.of("SET k \"v", "SET k 'v", "SET k {\"a\":1}")) {
       assertThrows(IllegalArgumentException.class, () -> Words.split(line));
     }
-    for (String line : List.of("auth s", "HELLO 3 AUTH u s", "acl setuser u >s")) {
+    for (String line : List.of("auth s", "HELLO 3 AUTH u s", "acl setuser u >s", "signup u s")) {
       assertTrue(TerminalShell.holdsSecret(line));
     }
     assertFalse(TerminalShell.holdsSecret("GET author"));

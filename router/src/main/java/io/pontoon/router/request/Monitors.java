@@ -1,6 +1,7 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Secrets;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.status.CommandExcerpt;
@@ -95,7 +96,7 @@ public final class Monitors {
       room -= 1 + args.length(i);
       words.add(room >= 0 ? args.text(i) : "... (" + (args.count() - i) + " more arguments)");
     }
-    CommandExcerpt.redact(spec, words);
+    Secrets.redact(spec, words);
     return words;
   }
 

@@ -1,8 +1,7 @@
 package io.pontoon.router.status;
 
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.Trait;
-import io.pontoon.common.command.option.ConfigOption;
+import io.pontoon.common.command.Secrets;
 import io.pontoon.common.protocol.SlowCall;
 import io.pontoon.common.resp.Args;
 import java.lang.invoke.MethodHandles;
@@ -96,7 +95,7 @@ public final class CommandExcerpt {
       words.add(kept == length ? word : word + "... (" + (length - kept) + " more bytes)");
       at += Integer.BYTES + kept;
     }
-    redact(spec, words);
+    Secrets.redact(spec, words);
     if (shown < count) {
       words.add("... (" + (count - shown) + " more arguments)");
     }
@@ -107,26 +106,5 @@ public final class CommandExcerpt {
   public static String name(CommandSpec spec, boolean upperCase) {
     String name = spec.name().split("\\|", 2)[0];
     return upperCase ? name.toUpperCase(Locale.ROOT) : name;
-  }
-
-  /** Replaces passwords among the words of a command, of which the first is its name. */
-  public static void redact(CommandSpec spec, List<String> words) {
-    for (int i = words.size() - 1; i > 0; i--) {
-      if (isSecret(spec, words, i)) {
-        words.set(i, "(redacted)");
-      }
-    }
-  }
-
-  private static boolean isSecret(CommandSpec spec, List<String> words, int i) {
-    String before = words.get(i - 1);
-    if (spec.has(Trait.SECRET_AUTH_OPTION)) {
-      return before.equalsIgnoreCase("auth") || i > 1 && words.get(i - 2).equalsIgnoreCase("auth");
-    }
-    if (spec.has(Trait.SECRET_SETTINGS)) {
-      return ConfigOption.find(before) instanceof ConfigOption option
-          && option.scope() == ConfigOption.Scope.SECURITY;
-    }
-    return spec.has(Trait.SECRET_ARGUMENTS) || spec.has(Trait.SECRET_RULES) && i > 1;
   }
 }

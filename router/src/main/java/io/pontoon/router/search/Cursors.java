@@ -23,7 +23,7 @@ public final class Cursors {
   /** One private keyspace may use 1/n of the heap. */
   private static final int SHARE_DIVISOR = 4;
 
-  /** One user's cursors may use 1/n of the heap that is allowed for its aggregations. */
+  /** While others have cursors, a user's may use 1/n of the heap for its aggregations. */
   private static final int USER_DIVISOR = 2;
 
   private record User(String name, String keyspace) {}
@@ -36,6 +36,12 @@ public final class Cursors {
    */
   private final MemoryPool ofCursors;
 
+  /**
+   * The only user with cursors takes the other half from here. It is apart from the pool, so that a
+   * second user still finds room.
+   */
+  private final MemoryPool surplus;
+
   private final Map<User, MemoryPool> ofUsers = new ConcurrentHashMap<>();
   private final Map<String, MemoryPool> shares = new ConcurrentHashMap<>();
   private final Map<Long, Cursor> byId = new ConcurrentHashMap<>();
@@ -45,6 +51,7 @@ public final class Cursors {
   public Cursors(long bytesMax) {
     this.pool = new MemoryPool(bytesMax);
     this.ofCursors = new MemoryPool(bytesMax - bytesMax / 4);
+    this.surplus = new MemoryPool(bytesMax / USER_DIVISOR);
   }
 
   /** An account for a user of this private keyspace, or of the common one if it is empty. */
@@ -55,9 +62,17 @@ public final class Cursors {
   /** An account for a cursor of this owner, which holds its memory for minutes. */
   MemoryAccount newAccount(Cursor.Owner owner) {
     return new MemoryAccount(
-        ofUsers.computeIfAbsent(
-            new User(owner.user(), owner.keyspace()),
-            _ -> poolOf(owner.keyspace()).share(USER_DIVISOR, ofCursors)));
+        ofUsers.computeIfAbsent(new User(owner.user(), owner.keyspace()), this::newShare));
+  }
+
+  private MemoryPool newShare(User user) {
+    return poolOf(user.keyspace)
+        .share(USER_DIVISOR, ofCursors, new MemoryPool.Surplus(surplus, () -> isAlone(user)));
+  }
+
+  private boolean isAlone(User user) {
+    return ofUsers.entrySet().stream()
+        .allMatch(each -> each.getKey().equals(user) || each.getValue().used() == 0);
   }
 
   private MemoryPool poolOf(String keyspace) {
@@ -69,7 +84,14 @@ public final class Cursors {
   /** The heap that the cursors and aggregations of a private keyspace hold. */
   public long bytes(String keyspace) {
     MemoryPool share = shares.get(keyspace);
-    return share == null ? 0 : share.used();
+    if (share == null || surplus.used() == 0) {
+      return share == null ? 0 : share.used();
+    }
+    return share.used()
+        + ofUsers.entrySet().stream()
+            .filter(each -> each.getKey().keyspace.equals(keyspace))
+            .mapToLong(each -> each.getValue().borrowed())
+            .sum();
   }
 
   /** Registers a cursor and returns its ID, which fits the integers of every client library. */

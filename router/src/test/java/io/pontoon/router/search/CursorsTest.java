@@ -29,7 +29,7 @@ class CursorsTest {
   @Test
   void oneUsersCursorsLeaveRoomForTheCursorsAndAggregationsOfOthers() {
     MemoryAccount first = cursorOf("ann", "", "one");
-    assertEquals(32, fill(first));
+    assertEquals(64, fill(first), "the only user has the size of the whole pool");
     assertEquals(0, fill(cursorOf("ann", "", "other")));
     assertEquals(16, fill(cursorOf("bob", "", "one")));
     assertEquals(0, fill(cursorOf("eve", "", "one")));
@@ -42,9 +42,22 @@ class CursorsTest {
   }
 
   @Test
+  void theShareAppliesOnlyWhileAnotherUserHasCursors() {
+    MemoryAccount other = cursorOf("bob", "", "one");
+    other.add(UNIT);
+    MemoryAccount own = cursorOf("default", "", "one");
+    assertEquals(32, fill(own));
+
+    other.release();
+    assertEquals(32, fill(own));
+    own.release();
+    cursorOf("default", "", "one").add(64 * UNIT);
+  }
+
+  @Test
   void theSameHoldsWithinAPrivateKeyspace() {
-    assertEquals(8, fill(cursorOf("ann", "shop", "one")));
-    assertEquals(8 * UNIT, cursors.bytes("shop"));
+    assertEquals(16, fill(cursorOf("ann", "shop", "one")));
+    assertEquals(16 * UNIT, cursors.bytes("shop"));
     assertEquals(8, fill(cursors.newAccount("shop")));
     assertEquals(48, fill(cursors.newAccount("")));
   }

@@ -54,12 +54,14 @@ final class Demo {
   private final Path dir;
   private final Watchdog watchdog;
   private final PrintWriter out;
+  private final DemoOutput output;
   private final List<String> objections = new ArrayList<>();
 
   Demo(Path dir, Watchdog watchdog, PrintWriter out) {
     this.dir = dir;
     this.watchdog = watchdog;
     this.out = out;
+    this.output = new DemoOutput(out);
   }
 
   /** Returns whether every check has passed. The caller's watchdog stops the processes. */
@@ -79,9 +81,11 @@ final class Demo {
       Clients clients = new Clients(world::routers, PLAN.answerMillis(), history, keys);
       step(2, "Writing and reading from " + PLAN.clients() + " clients");
       say("Each write appends a unique number to a key, and two nodes sync it before its reply.");
-      say("The clients send " + PLAN.rate() + " commands per second, and never repeat one.");
+      say(
+          "The clients send about %d writes and as many reads per second, and never repeat one."
+              .formatted(PLAN.rate() / 2));
       clients.start(PLAN.clients(), PLAN.rate(), new SplittableRandom());
-      try (var _ = new DemoProgress(history, out)) {
+      try (var _ = new DemoProgress(history, output)) {
         watch(world);
         killLeader(world);
         cutOffLeader(world);
@@ -241,12 +245,10 @@ final class Demo {
   }
 
   private void step(int number, String title) {
-    out.println("\n[" + number + "/6] " + title);
-    out.flush();
+    output.line("\n[" + number + "/6] " + title);
   }
 
   private void say(String line) {
-    out.println("    " + line);
-    out.flush();
+    output.line("    " + line);
   }
 }

@@ -56,6 +56,8 @@ class ClientAdministrationTest {
     assertEquals(
         head + "\"set\" \"k\" \"a\\\"\\n\\xff\"|" + head + "\"AUTH\" \"(redacted)\"|",
         admin.replies());
+    other.send("RAFT RAFT_REPLICATE AUTH secret\r\n");
+    assertEquals(head + "\"RAFT\" \"RAFT_REPLICATE\" \"AUTH\" \"(redacted)\"|", admin.replies());
     assertEquals("+RESET|", admin.send("RESET\r\n").replies());
     other.send("PING\r\n");
     assertEquals("", admin.replies());

@@ -4,10 +4,12 @@ import com.codahale.metrics.Counter;
 import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.SentinelConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.OwnHost;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.http.HttpEndpoint;
 import io.pontoon.common.membership.AtomixMembership;
@@ -205,7 +207,7 @@ public final class Router implements AutoCloseable {
 
   private void join() throws StartupException {
     if (config.get(SentinelConfig.PORT) == NO_PORT) {
-      core.join();
+      core.join("", HostPort.text(OwnHost.of(config.get(RouterConfig.BIND)), port()));
     } else {
       sentinel =
           new Sentinel(config, tls.clients(), new RouterForSentinel(core, port()), Clock.system());

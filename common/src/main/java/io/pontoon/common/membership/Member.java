@@ -51,6 +51,11 @@ public record Member(
     private static final int PARTS = 6;
     private static final int LENGTH_MAX = 2_048;
 
+    /** The client address without the flags that a router with a Sentinel port puts before it. */
+    public String clientHostPort() {
+      return clientAddress.substring(clientAddress.lastIndexOf('/') + 1);
+    }
+
     /** In one line. */
     public String text() {
       return String.join(

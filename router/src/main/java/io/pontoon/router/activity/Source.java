@@ -34,7 +34,7 @@ record Source(int node, String member, String address, String obstacle) {
     List<Source> all = new ArrayList<>();
     for (Member member : members) {
       if (member.role() == Hello.Role.ROUTER && member.state() != Member.State.LEFT) {
-        all.add(new Source(0, member.name(), member.about().clientAddress(), obstacle(member)));
+        all.add(new Source(0, member.name(), member.about().clientHostPort(), obstacle(member)));
       }
     }
     Map<String, String> obstacles =

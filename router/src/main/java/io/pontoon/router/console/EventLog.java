@@ -80,7 +80,7 @@ final class EventLog {
       Member before = known.get(member.name());
       boolean isNode = member.role() == Hello.Role.NODE;
       String name =
-          isNode ? "node" + member.id() : member.name() + " at " + member.about().clientAddress();
+          isNode ? "node" + member.id() : "The router at " + member.about().clientHostPort();
       if (isUnheard(member)) {
         if (before == null) {
           add("This router has not heard from " + name + " yet");

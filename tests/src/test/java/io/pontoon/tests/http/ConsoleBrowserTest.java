@@ -5,11 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,20 +23,63 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The console in headless Chromium, against a cluster of real processes. */
 @Tag("long")
 final class ConsoleBrowserTest {
   private static final String NO_SANDBOX = "PONTOON_TEST_NO_SANDBOX";
 
-  @Test
-  void showsTheClusterAlsoWithoutAMajority() {
+  /** Records in the page's title by how many pixels the table of nodes is too wide. */
+  private static final String MEASURE =
+      "<script>setInterval(() => { const box = document.getElementById('nodes').parentElement;"
+          + " document.title = 'excess ' + (box.scrollWidth - box.clientWidth); }, 100)</script>";
+
+  @BeforeAll
+  static void requireChromium() {
     assumeTrue(
         Stream.of(System.getenv("PATH").split(File.pathSeparator))
             .anyMatch(dir -> Files.isExecutable(Path.of(dir, "chromium"))),
         "chromium is not installed");
+  }
+
+  /** The state is that of a tiered cluster on Kubernetes, with long names and an archive. */
+  @Test
+  void namesPodsAndFitsTheScreen(@TempDir Path dir) throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/", ConsoleBrowserTest::serveWithFixedState);
+    server.start();
+    try {
+      String page = render("http://127.0.0.1:" + server.getAddress().getPort() + "/", dir);
+      assertTrue(page.contains("but node1 (orders-cache-pontoon-nodes-0) is slow"), page);
+      assertTrue(page.contains("node2 (orders-cache-pontoon-nodes-1) now leads"), page);
+      assertTrue(page.contains("archived until 1 s ago") && !page.contains("no backup"), page);
+      assertTrue(page.contains("<title>excess 0</title>"), page);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static void serveWithFixedState(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    String file = path.equals("/") ? "/console/index.html" : path;
+    String name = file.endsWith("/state") ? file + ".json" : "/io/pontoon/router/http" + file;
+    try (exchange;
+        InputStream resource = ConsoleBrowserTest.class.getResourceAsStream(name)) {
+      String text = new String(resource.readAllBytes(), StandardCharsets.UTF_8);
+      String type = name.substring(name.lastIndexOf('.') + 1).replaceFirst("js$", "javascript");
+      exchange.getResponseHeaders().set("Content-Type", "text/" + type + "; charset=utf-8");
+      exchange.sendResponseHeaders(200, 0);
+      String body = text.replace("</body>", MEASURE + "</body>");
+      exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  @Test
+  void showsTheClusterAlsoWithoutAMajority() {
     try (TestCluster cluster = TestCluster.start(3, 2, "--routers", "2");
         RespConnection admin = RespConnection.open(cluster.port())) {
       assertEquals("OK", admin.call("ACL", "SETUSER", "<hr>", "on", ">pw", "+@all").text());
@@ -99,17 +147,22 @@ final class ConsoleBrowserTest {
   }
 
   private static String render(TestCluster cluster) {
+    int port = cluster.metricsPort(TestCluster.router());
+    return render("http://%3Chr%3E:pw@127.0.0.1:" + port + "/", cluster.dir());
+  }
+
+  private static String render(String url, Path dir) {
     String flags =
         "chromium --headless --disable-gpu --disable-quic --no-first-run --disable-sync"
             + " --disable-background-networking --disable-component-update"
-            + " --virtual-time-budget=1500 --dump-dom";
+            + " --window-size=1400,900 --virtual-time-budget=1500 --dump-dom";
     List<String> command = new ArrayList<>(List.of(flags.split(" ")));
     // Chromium has no sandbox for root, nor where AppArmor forbids user namespaces.
     if (System.getProperty("user.name").equals("root") || "1".equals(System.getenv(NO_SANDBOX))) {
       command.add("--no-sandbox");
     }
-    command.add("--user-data-dir=" + cluster.dir().resolve("chromium"));
-    command.add("http://%3Chr%3E:pw@127.0.0.1:" + cluster.metricsPort(TestCluster.router()) + "/");
+    command.add("--user-data-dir=" + dir.resolve("chromium"));
+    command.add(url);
     Processes.Ended ended = Processes.run(Await.PATIENCE, Map.of(), new byte[0], command);
     assertEquals(
         0,

@@ -22,8 +22,8 @@ function commandCell(words) {
   return code(shown.map(quoted).join(" "), words.map(quoted).join(" "));
 }
 
-// Returns a router's label, normally its address. A router that listens on all addresses announces
-// no distinctive address, so its name is shown instead.
+// Returns a router's label, normally its address. A router of an older release that listens on all
+// addresses announces no host, so its name is shown instead.
 const label = ({ router, address }) => (router.startsWith("node") || /^(0\.0\.0\.0:|\[?::\]?:|$)/.test(address) ? router : address);
 
 // Draws one view, and returns its hint, if any. `describe` supplies the table's headings and rows,

@@ -12,6 +12,29 @@ const PLOT = { left: 56, right: 432, top: 10, bottom: 168 };
 
 const colour = (group) => `oklch(68% 0.13 ${(110 + group * 137.5) % 360})`;
 
+const hostOf = (node) => node.address.replace(/:\d+$/, "");
+
+// Returns each node's host by the node's ID. A name is shortened to its first label, such as a pod's
+// name, unless that is ambiguous.
+function shortHosts(nodes) {
+  const firstLabel = (node) => (/^[\d.]+$|^\[/.test(hostOf(node)) ? hostOf(node) : hostOf(node).split(".")[0]);
+  const distinct = (name) => new Set(nodes.map(name)).size;
+  const name = distinct(firstLabel) === distinct(hostOf) ? firstLabel : hostOf;
+  return new Map(nodes.map((node) => [node.id, name(node)]));
+}
+
+// Returns a function that adds the host to each node in a text, because node1 may be the pod that
+// ends in 0. It adds none that the text has, or that all nodes share.
+function hostNamer(nodes) {
+  const hosts = shortHosts(nodes);
+  const differ = new Set(hosts.values()).size > 1;
+  return (text) =>
+    text.replace(/\bnode(\d+)\b/g, (name, id) => {
+      const host = hosts.get(Number(id));
+      return differ && host && !text.includes(host) ? `${name} (${host})` : name;
+    });
+}
+
 // Builds the table cells for a node's resources. A figure is missing if the node does not answer,
 // or runs a release that does not report it.
 function resourceCells({ memoryUsed, memoryLimit, diskFree, diskSize, syncMillis, version }) {
@@ -36,6 +59,7 @@ function tieringCells({ memoryUsed, memoryMax, hotBytes, coldBytes, takesColdVal
 
 function drawNodes({ nodes, groups }) {
   const tiered = hasTiering(nodes);
+  const hosts = shortHosts(nodes);
   const rows = nodes.map((node) => {
     const replicas = groups.flatMap((group) => group.replicas.filter((replica) => replica.node === node.id));
     const lags = replicas.map((replica) => replica.lag).filter((lag) => lag !== undefined);
@@ -45,7 +69,7 @@ function drawNodes({ nodes, groups }) {
       node.phase
         ? styled("suspect", `${node.phase.replace("-", " ")}, ${node.progress}%${leaving}`)
         : styled(node.state, node.state + leaving),
-      node.address,
+      html("span", { title: node.address }, node.address.replace(hostOf(node), hosts.get(node.id))),
       node.zone || "–",
       replicas.length,
       groups.filter((group) => group.leader === node.id).length,
@@ -148,11 +172,11 @@ function drawHealth(level, sentence) {
   }
 }
 
-function drawProblems({ problems }) {
+function drawProblems({ problems }, withHosts) {
   byId("problems").hidden = !problems.length;
   byId("problems").replaceChildren(
     ...problems.map(({ name, severity, text, runbook }) =>
-      html("li", {}, html("strong", { class: severity }, `${severity} ${name}`), styled("", text), html("small", {}, "runbook ", html("code", {}, runbook))),
+      html("li", {}, html("strong", { class: severity }, `${severity} ${name}`), styled("", withHosts(text)), html("small", {}, "runbook ", html("code", {}, runbook))),
     ),
   );
 }
@@ -169,12 +193,20 @@ function drawArchive({ archive }) {
   line.replaceChildren(html("strong", {}, `Archive ${state}`), ...facts.filter(Boolean).map((fact) => ` · ${fact}`));
 }
 
+// A running archive is a continuous backup, so the header must not say that there is none.
+function backupText({ archive, lastBackup, time }) {
+  const backup = lastBackup && `last backup ${age((time - lastBackup) / 1000)} ago`;
+  const hasPoint = ["running", "behind"].includes(archive?.archive_state);
+  const archived = archive?.archive_enabled && (hasPoint ? `archived until ${age(archive.archive_lag_seconds)} ago` : `archive ${archive.archive_state}`);
+  return [archived, backup].filter(Boolean).join(" · ") || "no backup known";
+}
+
 function draw(user, received) {
   const state = { nodes: [], groups: [], ring: [], moves: [], placement: { warnings: [], reasons: [], decisions: [] }, cluster: "unknown", ...received };
-  const backup = state.lastBackup ? `last backup ${age((state.time - state.lastBackup) / 1000)} ago` : "no backup known";
-  byId("context").textContent = `cluster ${state.cluster} · ${backup} · user ${user} · updated ${clock(state.time)}`;
-  drawHealth(state.level, state.health);
-  drawProblems(state);
+  const withHosts = hostNamer(state.nodes);
+  byId("context").textContent = `cluster ${state.cluster} · ${backupText(state)} · user ${user} · updated ${clock(state.time)}`;
+  drawHealth(state.level, withHosts(state.health));
+  drawProblems(state, withHosts);
   drawArchive(state);
   drawActivity(state);
   drawRing(state);
@@ -182,9 +214,9 @@ function draw(user, received) {
   drawGroups(state);
   drawChart("rate", state, linearAxis, compact, [{ name: "commands", column: 1, style: "series" }, { name: "errors", column: 2, style: "down" }]);
   drawChart("latency", state, logAxis, duration, [{ name: "p50", column: 3, style: "series" }, { name: "p99", column: 4, style: "degraded" }]);
-  byId("events").replaceChildren(...state.events.map(({ time, text }) => html("li", {}, html("time", {}, clock(time)), text)));
+  byId("events").replaceChildren(...state.events.map(({ time, text }) => html("li", {}, html("time", {}, clock(time)), withHosts(text))));
   const { warnings, reasons = [], decisions } = state.placement;
-  byId("placement").replaceChildren(...warnings.map((text) => html("li", {}, html("strong", {}, text))), ...[...reasons, ...decisions].map((text) => html("li", {}, text)));
+  byId("placement").replaceChildren(...warnings.map((text) => html("li", {}, html("strong", {}, withHosts(text)))), ...[...reasons, ...decisions].map((text) => html("li", {}, withHosts(text))));
 }
 
 // Fetches the state. The URL is not relative to the document's URL, which may contain a password,

@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSurvey {
   private static final long DEADLINE_NANOS = 1_500_000_000;
 
-  /** A node that is still joining sends no map. */
-  private static final long MAP_WAIT_NANOS = 500_000_000;
+  /** A node that is not a member yet sends no map, and is asked again. */
+  private static final long REPEAT_NANOS = 100_000_000;
+
+  private static final int REQUESTS_MAX = 5;
 
   /**
    * A name may stand for many nodes, whose addresses its link takes in turn. The survey leaves a
@@ -126,8 +128,16 @@ final class ClusterSurvey {
 
     @Override
     public void onUp(PeerChannel node) {
-      node.send(Frame.of(node.alloc(), Frame.MAP_REQUEST, MapRequest.WHOLE));
-      loop.schedule(node::close, MAP_WAIT_NANOS);
+      requestMap(node, REQUESTS_MAX);
+    }
+
+    private void requestMap(PeerChannel node, int requestsLeft) {
+      if (requestsLeft == 0) {
+        node.close();
+      } else if (node.isOpen()) {
+        node.send(Frame.of(node.alloc(), Frame.MAP_REQUEST, MapRequest.WHOLE));
+        loop.schedule(() -> requestMap(node, requestsLeft - 1), REPEAT_NANOS);
+      }
     }
 
     @Override

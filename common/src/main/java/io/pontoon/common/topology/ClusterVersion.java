@@ -254,6 +254,9 @@ public final class ClusterVersion {
   /** From here on nodes and routers probe their links to nodes, and report what they find. */
   public static final int LINK_PROBES = 11;
 
+  /** From here on the controller gives each node the zone that the node states. */
+  public static final int STATED_ZONES = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

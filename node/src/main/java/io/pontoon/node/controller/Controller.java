@@ -246,6 +246,7 @@ public final class Controller {
   }
 
   private void requestMissingValues(ClusterMap map) {
+    StatedZones.changes(pendingChanges.on(map, now), around.members()).forEach(this::request);
     if (map.clusterId() == 0) {
       around.request(new MapChange.Named(clusterId));
     }

@@ -47,6 +47,24 @@ groups:
       summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} cannot reach most other nodes.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/NodeAlone?viewPanel=61302
       runbook: ops/docs/runbooks/NodeAlone.md
+  - alert: PontoonLinkFaulty
+    expr: ((sum by (namespace, service, cluster) (pontoon_links_faulty)) > 0) or ((sum by (namespace, service, cluster) (pontoon_router_links_faulty)) > 0)
+    for: 2m
+    labels:
+      severity: warning
+    annotations:
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has a faulty link between running processes.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/LinkFaulty?viewPanel=36483
+      runbook: ops/docs/runbooks/LinkFaulty.md
+  - alert: PontoonZoneRisk
+    expr: (max by (namespace, service, cluster) (pontoon_map_groups_zone_risk)) > 0
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: The loss of one zone would stop {{ $value }} groups of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }}.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ZoneRisk?viewPanel=39780
+      runbook: ops/docs/runbooks/ZoneRisk.md
   - alert: PontoonNextFailureStops
     expr: (sum by (namespace, service, cluster) (max_over_time(pontoon_raft_groups_critical[2m]))) > 0
     for: 15m

@@ -243,9 +243,12 @@ public final class Router implements AutoCloseable {
     return core.ready();
   }
 
-  /** Whether it has the cluster's map and a node is alive. Any thread. */
+  /** Whether it has the cluster's map, a node is alive, and it is not cut off. Any thread. */
   public boolean isReady() {
-    return core.ready().isDone() && allClients().refusal() == null && anyNodeMayBeAlive(members());
+    return core.ready().isDone()
+        && allClients().refusal() == null
+        && anyNodeMayBeAlive(members())
+        && !core.isCutOff();
   }
 
   /** Warms the router's code on a thread of its own, as soon as there is a cluster map. */

@@ -14,6 +14,7 @@ import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.topology.ClusterMap;
@@ -281,6 +282,12 @@ public final class RouterCore {
     return ready;
   }
 
+  /** Whether this router cannot use some leader, while another router may. Any thread. */
+  public boolean isCutOff() {
+    LinkMonitor links = membership.links();
+    return Readiness.othersAreBetterOff(links.own(), links.view().reports(), members());
+  }
+
   /** Becomes a member of the cluster; once clients can reach it. */
   public void join() {
     join("", HostPort.text(config.get(RouterConfig.BIND), port.getAsInt()));
@@ -289,6 +296,7 @@ public final class RouterCore {
   /** As {@link #join()}, and announces the address of a Sentinel port. */
   void join(String sentinel, String clients) {
     activity.join(membership.network(), membership::members, membership::hasMemberList);
+    clientGateway.probeLinks(membership.links());
     membership.join(clients, sentinel, node -> clientGateway.askForMap(node.id(), node.mapEpoch()));
   }
 

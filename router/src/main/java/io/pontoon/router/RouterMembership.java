@@ -11,6 +11,7 @@ import io.pontoon.common.membership.MembershipSettings;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
@@ -35,6 +36,7 @@ final class RouterMembership {
   private final long startedAt;
   private final GossipNetwork network;
   private final NodeFinder finder;
+  private final LinkMonitor links;
   private volatile Membership membership;
   private final AtomicReference<ClusterMap> map = new AtomicReference<>();
 
@@ -56,12 +58,21 @@ final class RouterMembership {
     this.finder = new NodeFinder(config.get(RouterConfig.CLUSTER_NODES), this::members);
     Hello hello = new Hello(Hello.Role.ROUTER, id, config.clusterName());
     network.openLinksWith(ports.loops().getFirst(), hello, finder::node);
+    this.links =
+        new LinkMonitor(
+            hello, id, ports.network(), finder::node, ports.loops().subList(0, 1), ports.clock());
+    metrics.gauge(MetricName.ROUTER_LINKS_FAULTY, () -> links.faultyLinks(members()));
     for (Member.State state : Member.State.values()) {
       metrics.gauge(
           MetricName.ROUTER_MEMBERS,
           state.name().toLowerCase(java.util.Locale.ROOT),
           () -> members().stream().filter(member -> member.state() == state).count());
     }
+  }
+
+  /** The monitor of this router's links, which probes nothing until it is started. */
+  LinkMonitor links() {
+    return links;
   }
 
   /** The peer links, which carry gossip too. */
@@ -192,6 +203,7 @@ final class RouterMembership {
 
   /** Says that the router ends. */
   void leave() {
+    links.stop();
     if (membership != null) {
       membership.leave();
     }

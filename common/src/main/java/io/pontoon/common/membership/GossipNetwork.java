@@ -160,7 +160,9 @@ public final class GossipNetwork implements PeerNetwork {
 
     @Override
     public void onUp(PeerChannel peer) {
-      joined(peer);
+      if (!peer.hello().isOfProbes()) {
+        joined(peer);
+      }
       handler.onUp(peer);
     }
 

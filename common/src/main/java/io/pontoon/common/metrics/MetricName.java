@@ -208,6 +208,20 @@ public enum MetricName {
       Kind.GAUGE,
       "peer",
       "1 if this node receives the peer's heartbeats, otherwise 0"),
+  LINKS_FAULTY(
+      Of.NODE,
+      "pontoon_links_faulty",
+      Kind.GAUGE,
+      "",
+      "This node's links to live nodes that are cut, drop large packets, fail repeatedly or have"
+          + " become slow"),
+  GROUPS_ZONE_RISK(
+      Of.NODE,
+      "pontoon_map_groups_zone_risk",
+      Kind.GAUGE,
+      "",
+      "Groups that the loss of one zone would stop, although the nodes' zones allow a safe"
+          + " placement"),
   HEARTBEAT_ROUND_TRIP(
       Of.NODE,
       "pontoon_peer_round_trip_seconds",
@@ -879,6 +893,13 @@ public enum MetricName {
       Kind.GAUGE,
       "state",
       "Nodes and routers known to this router, including itself, by gossip state"),
+  ROUTER_LINKS_FAULTY(
+      Of.ROUTER,
+      "pontoon_router_links_faulty",
+      Kind.GAUGE,
+      "",
+      "This router's links to live nodes that are cut, drop large packets, fail repeatedly or have"
+          + " become slow"),
   ROUTER_GOSSIP_DROPPED(
       Of.ROUTER,
       "pontoon_router_gossip_dropped_total",

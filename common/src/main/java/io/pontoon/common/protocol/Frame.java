@@ -177,6 +177,9 @@ public final class Frame {
   /** The proofs of the end that accepts a link; only if both ends have a peer secret. */
   public static final byte PROOF = 95;
 
+  /** A probe of a link, or its reply. Body: {@link Probe}. Since cluster version 11. */
+  public static final byte PROBE = 96;
+
   /** Bytes before the body. */
   public static final int HEADER = 9;
 

@@ -13,7 +13,26 @@ public record Hello(Role role, long id, String cluster, long store) {
   /** What a peer is. The order is that of the wire. */
   public enum Role {
     NODE,
-    ROUTER
+    ROUTER,
+    /** A node on its probe connection. Since cluster version 11. */
+    NODE_PROBES,
+    /** A router on its probe connection. Since cluster version 11. */
+    ROUTER_PROBES;
+
+    /** The kind of process that has this role: {@link #NODE} or {@link #ROUTER}. */
+    public Role process() {
+      return this == NODE || this == NODE_PROBES ? NODE : ROUTER;
+    }
+  }
+
+  /** The greeting of the same process on a probe connection. */
+  public Hello ofProbes() {
+    Role probes = role.process() == Role.NODE ? Role.NODE_PROBES : Role.ROUTER_PROBES;
+    return new Hello(probes, id, cluster, store);
+  }
+
+  public boolean isOfProbes() {
+    return role != role.process();
   }
 
   /** The greeting of who has no data directory. */

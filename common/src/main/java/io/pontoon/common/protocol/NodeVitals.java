@@ -25,7 +25,8 @@ public record NodeVitals(
     long certificateExpiry,
     boolean routersLost,
     long lastBackup,
-    List<RouterVitals> routers) {
+    List<RouterVitals> routers,
+    Links links) {
   /** The value for a node of an earlier release, which reports none of this. */
   @WhenAbsent
   public static final NodeVitals NONE =
@@ -39,7 +40,23 @@ public record NodeVitals(
           0,
           false,
           0,
-          List.of());
+          List.of(),
+          Links.NONE);
+
+  /**
+   * The node's knowledge of links.
+   *
+   * @param heard the peers whose heartbeats it receives
+   * @param faults those that it has found, and those that others have reported to it
+   */
+  public record Links(List<Integer> heard, List<LinkReport> faults) {
+    @WhenAbsent public static final Links NONE = new Links(List.of(), List.of());
+
+    public Links {
+      heard = List.copyOf(heard);
+      faults = List.copyOf(faults);
+    }
+  }
 
   /**
    * The state of the limit in {@link NodeData#maxBytes}.

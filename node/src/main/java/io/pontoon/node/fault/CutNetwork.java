@@ -57,7 +57,7 @@ final class CutNetwork implements PeerNetwork {
   }
 
   private static int number(Hello peer) {
-    return peer.role() == Hello.Role.NODE ? (int) peer.id() : Faults.ROUTERS;
+    return peer.role().process() == Hello.Role.NODE ? (int) peer.id() : Faults.ROUTERS;
   }
 
   /** Stands before one connection's handler, or before all that a link has one after the other. */

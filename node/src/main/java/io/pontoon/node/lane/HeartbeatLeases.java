@@ -21,6 +21,9 @@ final class HeartbeatLeases implements NodeLeases {
    */
   static final long NO_TOKEN = 0;
 
+  /** How long data may stay in the system's buffers after a link has last been busy. */
+  private static final long BUSY_NANOS = 4_000_000_000L;
+
   private static final class Peer {
     /** The token that this node sends to the peer to support its leases; guarded by the lock. */
     long token = NO_TOKEN;
@@ -31,6 +34,11 @@ final class HeartbeatLeases implements NodeLeases {
     /** The latest token that came from the peer; guarded by the lock. */
     long theirToken = NO_TOKEN;
 
+    /** The latest heartbeat that came from the peer; guarded by the lock. */
+    @Nullable Heartbeat latest;
+
+    volatile boolean wasBusy;
+    volatile long busyAt;
     volatile @Nullable Support received;
     volatile boolean vouchedBy;
     volatile boolean vouchedTo;
@@ -46,6 +54,19 @@ final class HeartbeatLeases implements NodeLeases {
   HeartbeatLeases(NodeHeartbeat.Settings settings) {
     this.settings = settings;
     this.lastToken = settings.run();
+  }
+
+  /** Records that a lane is sending much data to the node. */
+  void onBusyLink(int node, long now) {
+    Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
+    peer.busyAt = now;
+    peer.wasBusy = true;
+  }
+
+  @Override
+  public boolean isLinkBusy(int node, long now) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.wasBusy && now - peer.busyAt < BUSY_NANOS;
   }
 
   void laneTicked(Object lane, long now) {
@@ -98,9 +119,18 @@ final class HeartbeatLeases implements NodeLeases {
    * <p>The support is counted from the time when this node sent the heartbeat that the peer echoes.
    * It lasts for the peer's delay in answering (see {@link #held}), plus the peer's promise not to
    * vote. The peer's clock measures both periods, so both are reduced by the allowed clock drift.
+   *
+   * @return false if this heartbeat or a later one has already come on another connection
    */
-  synchronized void take(int node, Heartbeat heartbeat, long token, long at) {
+  synchronized boolean take(int node, Heartbeat heartbeat, long token, long at) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
+    Heartbeat latest = peer.latest;
+    if (latest != null
+        && latest.run() == heartbeat.run()
+        && heartbeat.sent() - latest.sent() <= 0) {
+      return false;
+    }
+    peer.latest = heartbeat;
     if (token != NO_TOKEN && heartbeat.echoes(settings.run())) {
       long promised = held(heartbeat) + settings.promise();
       long until = heartbeat.echoSent() + promised / 100 * (100 - settings.driftPercent());
@@ -109,6 +139,7 @@ final class HeartbeatLeases implements NodeLeases {
       peer.theirToken = token;
       peer.received = new Support(since, until);
     }
+    return true;
   }
 
   /**

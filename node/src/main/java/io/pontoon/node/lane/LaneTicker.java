@@ -71,8 +71,8 @@ final class LaneTicker {
     this.reports = reports;
     this.checksums = new LaneChecksums(parts.heartbeat()::onChecksum);
     this.configs = new MembershipChanger(nodeId, parts, replicas);
-    this.leads = new LeaderTransfer(replicas, parts.fitness());
-    this.handover = new LeaderHandover(parts, replicas);
+    this.leads = new LeaderTransfer(nodeId, replicas, parts.fitness());
+    this.handover = new LeaderHandover(nodeId, parts, replicas);
     this.catchUps = new CatchUps(replicas, snapshots::received);
     this.stalledNanos = stalledNanos;
     this.memory = new LaneMemory(parts.memory(), replicas, parts.heartbeat().intervalNanos());
@@ -91,6 +91,7 @@ final class LaneTicker {
     this.now = now;
     this.wallMillis = wallMillis;
     parts.heartbeat().leases().laneTicked(this, now);
+    parts.links().findBusy(node -> parts.heartbeat().leases().onBusyLink(node, now));
     checksums.tick(now);
     memory.tick(now, wallMillis);
     if (runsHeartbeat) {

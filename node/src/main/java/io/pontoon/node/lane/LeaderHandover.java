@@ -1,5 +1,6 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.common.probe.GrowingWait;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.Fitness;
 import io.pontoon.node.lane.replicas.LaneReplicas;
@@ -38,19 +39,33 @@ final class LeaderHandover {
 
   private static final long CAUGHT_UP_ENTRIES = 128;
 
+  private static final long SLOW_LINK_PATIENCE_NANOS_MAX = 300_000_000_000L;
+
+  private final int self;
   private final LaneContext parts;
   private final LaneReplicas replicas;
 
   /** When each group's next handover is due. */
-  private final TreeMap<Integer, Long> due = new TreeMap<>();
+  private final TreeMap<Integer, Pending> pending = new TreeMap<>();
+
+  private record Pending(long due, long dueIfOnlySlow) {}
 
   /** Since when the node of each group's leader has been unreachable. */
   private final TreeMap<Integer, Long> leaderLostAt = new TreeMap<>();
 
+  /**
+   * How long links must be slow before a handover. It grows, because the leader's own traffic may
+   * be the cause, and would then follow it from node to node.
+   */
+  private final GrowingWait slowLinkPatience =
+      new GrowingWait(PATIENCE_NANOS, SLOW_LINK_PATIENCE_NANOS_MAX);
+
   private Fitness own = Fitness.FIT;
+  private boolean mayBeUnfit;
   private long ticks;
 
-  LeaderHandover(LaneContext parts, LaneReplicas replicas) {
+  LeaderHandover(int self, LaneContext parts, LaneReplicas replicas) {
+    this.self = self;
     this.parts = parts;
     this.replicas = replicas;
   }
@@ -58,8 +73,9 @@ final class LeaderHandover {
   void tick(long now, long wallMillis) {
     ticks++;
     own = parts.fitness().own();
-    if (!own.isTroubled()) {
-      due.clear();
+    mayBeUnfit = own.isTroubled() || parts.fitness().hasDoubtfulLinks(self);
+    if (!mayBeUnfit) {
+      pending.clear();
       leaderLostAt.clear();
       return;
     }
@@ -67,24 +83,44 @@ final class LeaderHandover {
       Replica replica = replicas.at(i);
       int successor = successor(replica, own);
       if (successor == 0) {
-        due.remove(replica.group());
-        continue;
-      }
-      long at =
-          due.computeIfAbsent(
-              replica.group(), _ -> own.refusesWrites() ? now : now + PATIENCE_NANOS);
-      if (now - at >= 0) {
-        log.warn(
-            "group {}: handing leadership to node {}, because this node cannot serve well: {}",
-            replica.group(),
-            replica.info().nodeOf(successor),
-            own.describe());
-        due.put(replica.group(), now + PATIENCE_NANOS);
-        replica.time(now, wallMillis);
-        replica.transferLeadership(successor);
-        replicas.activate(replica);
+        pending.remove(replica.group());
+      } else {
+        handOverIfDue(replica, successor, now, wallMillis);
       }
     }
+  }
+
+  private void handOverIfDue(Replica replica, int successor, long now, long wallMillis) {
+    Fitness fitness = inGroup(own, replica);
+    int node = replica.info().nodeOf(successor);
+    boolean isOnlySlow = fitness.hasOnlySlowerLinksThan(parts.fitness().of(node, replica.info()));
+    Pending handover =
+        pending.computeIfAbsent(
+            replica.group(),
+            _ ->
+                new Pending(
+                    own.refusesWrites() ? now : now + PATIENCE_NANOS,
+                    now + slowLinkPatience.nanos(now)));
+    if (now - (isOnlySlow ? handover.dueIfOnlySlow : handover.due) < 0) {
+      return;
+    }
+    log.warn(
+        "group {}: handing leadership to node {}, because this node cannot serve well: {}",
+        replica.group(),
+        node,
+        fitness.describe());
+    if (isOnlySlow) {
+      slowLinkPatience.failed(now);
+    }
+    pending.put(
+        replica.group(), new Pending(now + PATIENCE_NANOS, now + slowLinkPatience.nanos(now)));
+    replica.time(now, wallMillis);
+    replica.transferLeadership(successor);
+    replicas.activate(replica);
+  }
+
+  private Fitness inGroup(Fitness ofNode, Replica replica) {
+    return parts.fitness().inGroup(ofNode, self, replica.info());
   }
 
   /**
@@ -97,10 +133,10 @@ final class LeaderHandover {
 
   /** Whether this tick should not count towards the replica's election timeout. */
   boolean defersElection(Replica replica) {
-    return own.isTroubled()
+    return mayBeUnfit
         && (givesHeadStart(replica) || ticks % ELECTION_SLOWDOWN != 0)
         && !replica.leads()
-        && anyBetterOff(replica, own);
+        && anyBetterOff(replica, inGroup(own, replica));
   }
 
   /**
@@ -121,6 +157,9 @@ final class LeaderHandover {
   }
 
   private boolean anyBetterOff(Replica replica, Fitness fitness) {
+    if (!fitness.isTroubled()) {
+      return false;
+    }
     for (GroupInfo.ReplicaInfo other : replica.info().replicas()) {
       if (isBetterOff(replica, other, fitness)) {
         return true;
@@ -134,16 +173,19 @@ final class LeaderHandover {
         && other.role() != GroupInfo.Role.LEAVING
         && replica.config().isVoter(other.id())
         && parts.heartbeat().view().isHeard(other.node())
-        && fitness.yieldsTo(parts.fitness().of(other.node()));
+        && fitness.yieldsTo(parts.fitness().of(other.node(), replica.info()));
   }
 
   /**
    * The replica that should lead instead; 0 if there is none. Equally fit candidates are spread
    * over the groups.
    */
-  private int successor(Replica replica, Fitness fitness) {
-    if (!replica.leads()
-        || !anyBetterOff(replica, fitness)
+  private int successor(Replica replica, Fitness ofNode) {
+    if (!replica.leads()) {
+      return 0;
+    }
+    Fitness fitness = inGroup(ofNode, replica);
+    if (!anyBetterOff(replica, fitness)
         || (fitness.has(Fitness.DISK_FULL) && !othersCanCommit(replica))) {
       return 0;
     }
@@ -157,8 +199,20 @@ final class LeaderHandover {
     if (able.isEmpty()) {
       return 0;
     }
+    List<Integer> best = able.stream().filter(id -> !yieldsToAny(replica, id, able)).toList();
+    List<Integer> chosen = best.isEmpty() ? able : best;
     int first = replica.info().replicas().getFirst().id();
-    return able.contains(first) ? first : able.get(Integer.bitCount(replica.group()) % able.size());
+    return chosen.contains(first)
+        ? first
+        : chosen.get(Integer.bitCount(replica.group()) % chosen.size());
+  }
+
+  /** Whether a candidate would have to hand the leadership on to one of the others. */
+  private boolean yieldsToAny(Replica replica, int candidate, List<Integer> others) {
+    GroupInfo group = replica.info();
+    Fitness theirs = parts.fitness().of(group.nodeOf(candidate), group);
+    return others.stream()
+        .anyMatch(id -> theirs.yieldsTo(parts.fitness().of(group.nodeOf(id), group)));
   }
 
   /** Whether a majority has disk space. Otherwise another leader could not accept writes either. */

@@ -7,6 +7,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SingleWriterHistogram;
+import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
@@ -28,6 +29,8 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +126,8 @@ public final class NodeHeartbeat {
   /** Checksums that lanes have taken; one that finds no room is not compared. */
   private final ArrayBlockingQueue<GroupChecksum> taken = new ArrayBlockingQueue<>(WAITING_MAX);
 
-  private TreeSet<Integer> peers = new TreeSet<>();
+  /** Replaced as a whole, so that any thread can read it. */
+  private volatile TreeSet<Integer> peers = new TreeSet<>();
 
   /** Peers with a shorter election timeout. They could vote while a lease of this node lasts. */
   private final TreeSet<Integer> shorterPromises = new TreeSet<>();
@@ -131,6 +135,7 @@ public final class NodeHeartbeat {
   private long sentAt = Long.MIN_VALUE;
   private Runnable onLoss = () -> {};
   private @Nullable NodeFitness fitness;
+  private IntFunction<@Nullable PeerChannel> bypass = _ -> null;
   private EvictionBoard evictions = new EvictionBoard();
   private volatile PeerHealth view = PeerHealth.ALL_WELL;
 
@@ -181,9 +186,32 @@ public final class NodeHeartbeat {
     this.fitness = fitness;
   }
 
+  /**
+   * Sets where to find a second connection to a node; before the first tick. It gets a copy of each
+   * heartbeat while large entries or snapshots may delay those on the first.
+   */
+  public void bypass(IntFunction<@Nullable PeerChannel> channels) {
+    bypass = channels;
+  }
+
+  /** Whether the node has announced a pause that has not ended. Any thread. */
+  public boolean isPaused(int node, long now) {
+    return pauses.isPaused(node, now);
+  }
+
   /** Whether these are the connections that heartbeats are sent on. */
   boolean usesLinks(PeerLinks links) {
     return this.links == links;
+  }
+
+  /** The nodes that this one exchanges heartbeats with. Any thread. */
+  public IntStream peers() {
+    return peers.stream().mapToInt(Integer::intValue);
+  }
+
+  /** Those of the {@link #peers} whose heartbeats arrive. Any thread. */
+  public List<Integer> heardPeers() {
+    return peers().filter(view::isHeard).boxed().toList();
   }
 
   /** The state of the other nodes, as of the last {@link #tick}. */
@@ -233,8 +261,9 @@ public final class NodeHeartbeat {
   public void onFrame(int node, ByteBuf body) {
     long at = clock.monotonicNanos();
     Message message = Frame.message(Message.class, body);
-    leases.take(node, message.heartbeat, message.token, at);
-    arrived.offer(new Arrival(node, message, at));
+    if (leases.take(node, message.heartbeat, message.token, at)) {
+      arrived.offer(new Arrival(node, message, at));
+    }
   }
 
   /** Another node begins or ends a pause, on any lane's thread. */
@@ -444,8 +473,11 @@ public final class NodeHeartbeat {
   }
 
   private void send(int node, List<GroupChecksum> news, List<EvictionBoard.Sample> samples) {
-    if (links.isWritable(node)) {
-      Heartbeat heartbeat = guard.next(node, clock.monotonicNanos());
+    long now = clock.monotonicNanos();
+    PeerChannel second = leases.isLinkBusy(node, now) ? bypass.apply(node) : null;
+    boolean isWritable = links.isWritable(node);
+    if (isWritable || second != null) {
+      Heartbeat heartbeat = guard.next(node, now);
       Fitness own = fitness == null ? Fitness.FIT : fitness.own();
       Message message =
           new Message(
@@ -461,7 +493,12 @@ public final class NodeHeartbeat {
               leases.give(node, heartbeat, view.isHeard(node)),
               logged.get(),
               settings.promise());
-      links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
+      if (second != null) {
+        second.send(Frame.of(allocator, Frame.HEARTBEAT, message));
+      }
+      if (isWritable) {
+        links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
+      }
     }
   }
 

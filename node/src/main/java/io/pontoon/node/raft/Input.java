@@ -81,8 +81,10 @@ public sealed interface Input {
    *     round which began later
    * @param until up to when a lease may rely on it
    * @param vouched whether this node's heartbeats keep the follower from starting an election
+   * @param linkBusy whether messages to the follower may be waiting behind much other data
    */
-  record Supported(int replica, long since, long until, boolean vouched) implements Input {}
+  record Supported(int replica, long since, long until, boolean vouched, boolean linkBusy)
+      implements Input {}
 
   /** For a follower: whether the heartbeats of its leader's node vouch for the leaders there. */
   record Vouched(boolean vouched) implements Input {}

@@ -161,6 +161,7 @@ final class LeaderRole {
       follower.supports = follower.pledged && follower.pledgedAt - support.since() > 0;
       follower.supportsUntil = support.until();
       follower.vouched = support.vouched();
+      follower.linkBusy = support.linkBusy();
       heartbeatRounds.supportedFor(now, progressTracker.supportedNanos(now));
     }
   }

@@ -69,6 +69,13 @@ final class Progress {
   boolean supports;
 
   long supportsUntil;
+
+  /** Whether its node hears this one, and is being sent so much that its replies may be late. */
+  boolean linkBusy;
+
+  /** The election timeouts in a row in which it has not replied. */
+  private int silentTimeouts;
+
   boolean vouched;
 
   /** The index of the latest {@link Message.Commit}. */
@@ -124,10 +131,23 @@ final class Progress {
     commitNotified = 0;
     pledged = false;
     supports = false;
+    silentTimeouts = 0;
     commitKnown = 0;
     fetching = 0;
     sent(0, -1, 0, -1);
     probeFrom(lastIndex + 1);
+  }
+
+  /**
+   * Ends an election timeout, and returns whether the follower counts as having replied in it. On a
+   * busy link, the node heartbeats stand in for its replies for a while.
+   */
+  boolean endTimeout() {
+    silentTimeouts = active ? 0 : Math.min(silentTimeouts + 1, Pledge.SILENT_TIMEOUTS_MAX);
+    wasActive = active;
+    active = false;
+    return wasActive
+        || (linkBusy && supports && vouched && silentTimeouts < Pledge.SILENT_TIMEOUTS_MAX);
   }
 
   /** Whether the heartbeats of the two nodes stand in for those of the group. */

@@ -225,10 +225,9 @@ final class ProgressTracker {
     int voters = selfVotes ? 1 : 0;
     int outgoing = selfOutgoing ? 1 : 0;
     for (Progress follower : all) {
-      voters += follower.voter && follower.active ? 1 : 0;
-      outgoing += follower.outgoing && follower.active ? 1 : 0;
-      follower.wasActive = follower.active;
-      follower.active = false;
+      boolean heard = follower.endTimeout();
+      voters += follower.voter && heard ? 1 : 0;
+      outgoing += follower.outgoing && heard ? 1 : 0;
     }
     return voters >= Quorum.majority(config.voterCount())
         && (!config.isJoint() || outgoing >= Quorum.majority(config.outgoingCount()));

@@ -29,6 +29,11 @@ public interface NodeLeases {
     return false;
   }
 
+  /** Whether this node has recently sent so much to a node that small messages may be late. */
+  default boolean isLinkBusy(int node, long now) {
+    return false;
+  }
+
   /** Whether a node's latest heartbeat confirmed that its leaders are alive. */
   default boolean isVouchedBy(int node) {
     return false;

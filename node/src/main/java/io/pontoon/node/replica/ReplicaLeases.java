@@ -41,9 +41,11 @@ final class ReplicaLeases {
       if (member.id() != replica.replica()) {
         NodeLeases.Support support = leases.supportOf(member.node(), replica.now());
         boolean vouches = leases.vouchesTo(member.node());
+        boolean isBusy =
+            leases.isLinkBusy(member.node(), replica.now()) && leases.isVouchedBy(member.node());
         raft.step(
             replica.now(),
-            new Input.Supported(member.id(), support.since(), support.until(), vouches));
+            new Input.Supported(member.id(), support.since(), support.until(), vouches, isBusy));
       }
     }
   }

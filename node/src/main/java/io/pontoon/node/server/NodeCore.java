@@ -12,6 +12,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.archive.ArchiveStatus;
@@ -96,6 +97,7 @@ public final class NodeCore {
   private final CurrentMap maps;
   private final NodeIdentity nodeIdentity;
   private final NodeMembership membership;
+  private final LinkMonitor linkMonitor;
   private final ControllerEndpoint controllerEndpoint;
   private final ClusterJoin clusterJoin;
   private final GroupStanding standing;
@@ -138,6 +140,7 @@ public final class NodeCore {
     boolean forked = Fork.claim(files, config.get(NodeConfig.CLUSTER_FORK));
     refill = new Refill(id(), files, forked, maps, leaderBroadcast, ports.files(), this::fail);
     membership = new NodeMembership(config, ports, metrics, nodeIdentity::isListenedTo);
+    linkMonitor = membership.linkMonitor(hello());
     maps.onChange(this::mapChanged);
     membership.finder().follow(maps.map().nodes());
     start.users(maps.map().users());
@@ -236,14 +239,20 @@ public final class NodeCore {
         new InetSocketAddress(config.get(NodeConfig.NODE_BIND), config.get(NodeConfig.NODE_PORT));
     Relocations relocations =
         new Relocations(() -> membership.moved(maps.map()), membership.finder(), lanes);
+    lanes.watchLinks(linkMonitor);
     nodeIdentity.attach(lanes, controllerEndpoint, standing, relocations);
-    listener = membership.network().listen(address, hello(), lanes::connection);
+    listener =
+        membership
+            .network()
+            .listen(address, hello(), loop -> linkMonitor.accepting(lanes.connection(loop)));
     ports.log().start(wal, hasOneLane(), this::fail);
     for (Lane lane : lanes.all()) {
       int tick = config.get(NodeConfig.RAFT_TICK);
       lane.mapChanged(maps.map(), nodeIdentity.isMember());
       new TickSchedule(ports.clock(), lane, tick, NodeSettings.heartbeatMillis(config)).start();
     }
+    NodeHeartbeat heartbeat = lanes.all().getFirst().parts().heartbeat();
+    linkMonitor.start(new ProbedPeers(id(), maps::map, heartbeat, leaderBroadcast));
     walMaintenance.start();
     vitals.start();
     membership.join(maps, hello(), () -> ports.files().execute(this::publishDown));
@@ -371,7 +380,9 @@ public final class NodeCore {
           controller.onReport(id(), report.get());
         });
     NodeMeters.gauges(metrics, controller);
-    vitals = new VitalsMeter(ports, metrics, lanes, membership::members, controller::hotSlots);
+    vitals =
+        new VitalsMeter(
+            ports, metrics, lanes, linkMonitor, membership::members, controller::hotSlots);
     lanes.vitals(vitals);
     return new ControllerEndpoint(
         controller, around, ports.controller(), ports.files(), nodeIdentity::isThere, report);
@@ -502,6 +513,7 @@ public final class NodeCore {
     if (clusterJoin != null) {
       walMaintenance.stop();
       vitals.stop();
+      linkMonitor.stop();
       controllerEndpoint.stop();
       clusterJoin.stop();
       seeds.stop();
@@ -589,6 +601,7 @@ public final class NodeCore {
     nodeIdentity.stop();
     standing.stop();
     refill.stop();
+    linkMonitor.stop();
     membership.leave();
     if (listener != null) {
       listener.close();

@@ -11,6 +11,7 @@ import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.ClusterMap;
@@ -69,6 +70,12 @@ final class NodeMembership {
   /** The peer links, which carry gossip too. */
   GossipNetwork network() {
     return network;
+  }
+
+  /** Creates the monitor of this node's links. Its connections carry no gossip. */
+  LinkMonitor linkMonitor(Hello self) {
+    long run = ports.randomness().nextLong();
+    return new LinkMonitor(self, run, ports.network(), finder::node, ports.loops(), ports.clock());
   }
 
   /** Where the other nodes are. */

@@ -12,6 +12,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.topology.ZoneRisk;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.archive.LaneArchive;
@@ -197,6 +198,7 @@ final class NodeMeters {
         "slot",
         () -> map.get().slots().differentFrom(map.get().ring().targets()).length);
     metrics.gauge(MetricName.MAP_GROUPS, () -> map.get().groups().size());
+    metrics.gauge(MetricName.GROUPS_ZONE_RISK, () -> ZoneRisk.of(map.get()).size());
     metrics.table(sink -> nodeSeries(sink, self, map.get()));
     metrics.gauge(MetricName.PINNED_SLOTS, () -> map.get().ring().pins().entries().size());
   }

@@ -4,6 +4,7 @@ import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SampleHistory;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodeVitals;
@@ -54,6 +55,7 @@ final class VitalsMeter implements Lanes.Vitals {
   private final NodePorts ports;
   private final Metrics metrics;
   private final Lanes lanes;
+  private final LinkMonitor links;
   private final Supplier<List<Member>> members;
   private final Supplier<List<Plan.HotSlot>> hotSlots;
   private final SampleHistory<Counters> history;
@@ -71,11 +73,13 @@ final class VitalsMeter implements Lanes.Vitals {
       NodePorts ports,
       Metrics metrics,
       Lanes lanes,
+      LinkMonitor links,
       Supplier<List<Member>> members,
       Supplier<List<Plan.HotSlot>> hotSlots) {
     this.ports = ports;
     this.metrics = metrics;
     this.lanes = lanes;
+    this.links = links;
     this.members = members;
     this.hotSlots = hotSlots;
     measureDisk();
@@ -84,6 +88,7 @@ final class VitalsMeter implements Lanes.Vitals {
     this.lastRestartAt = now;
     this.history = new SampleHistory<>(now, counters(), HOUR);
     metrics.reading(MetricName.TIERING_WAIT, "", () -> coldWait);
+    metrics.gauge(MetricName.LINKS_FAULTY, () -> links.faultyLinks(members.get()));
   }
 
   void certificateExpiry(LongSupplier unixSeconds) {
@@ -171,7 +176,8 @@ final class VitalsMeter implements Lanes.Vitals {
         certificateExpiry.getAsLong(),
         routersExpectedUntil - now > 0 && !hasRouter(members.get()),
         routers.lastBackup(),
-        routers.recent(now));
+        routers.recent(now),
+        new NodeVitals.Links(lanes.heardPeers(), links.faults()));
   }
 
   private NodeVitals.Disk disk(Syncs syncs, long now) {

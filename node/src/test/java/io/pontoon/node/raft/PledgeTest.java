@@ -68,7 +68,7 @@ final class PledgeTest {
 
   private void support() {
     for (int id = 2; id <= 3; id++) {
-      step(1, new Input.Supported(id, since, now + 9 * TICK, true));
+      step(1, new Input.Supported(id, since, now + 9 * TICK, true, false));
     }
   }
 

@@ -149,7 +149,7 @@ public final class Components {
     @Override
     public String unready() {
       if (!router.isReady()) {
-        return "it has no cluster map, or reaches no node";
+        return "it has no cluster map, or reaches no node or not every leader";
       }
       return router.isWarmingUp() ? "it is warming up" : null;
     }

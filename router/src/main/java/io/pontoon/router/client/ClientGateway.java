@@ -14,9 +14,11 @@ import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.ProbedNodes;
 import io.pontoon.router.cluster.group.ClientSettings;
 import io.pontoon.router.cluster.group.ReadSettings;
 import io.pontoon.router.cluster.group.RouteMeters;
@@ -188,6 +190,21 @@ public final class ClientGateway {
                     });
               });
     }
+  }
+
+  /** Starts probing the links to the nodes, after {@link #connect}. Any thread. */
+  public void probeLinks(LinkMonitor monitor) {
+    RouterLoop first = loopList.getFirst();
+    first
+        .scheduler()
+        .execute(
+            () -> {
+              ProbedNodes probed = new ProbedNodes(monitor, first.clusterClient());
+              monitor.start(probed);
+              for (RouterLoop loop : loopList) {
+                loop.scheduler().execute(() -> loop.clusterClient().probedBy(probed));
+              }
+            });
   }
 
   /**

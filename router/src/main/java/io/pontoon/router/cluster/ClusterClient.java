@@ -83,6 +83,10 @@ public final class ClusterClient implements NodeSender {
   private Rerouter rerouter = (command, now) -> command.sink().onMoved();
   private LateReplies lateReplies;
   private BiConsumer<Integer, NoticeBatch> notices = (group, batch) -> {};
+
+  /** Null at a node's own client port, and until the router has joined. */
+  private ProbedNodes probed;
+
   private Runnable mapListener = () -> {};
 
   /**
@@ -131,6 +135,31 @@ public final class ClusterClient implements NodeSender {
   public void start(List<NodeInfo> bootstrap, Runnable onMap) {
     mapListener = onMap;
     nodes.connect(bootstrap);
+  }
+
+  /** Sets what probes the links of this router. */
+  public void probedBy(ProbedNodes prober) {
+    probed = prober;
+  }
+
+  @Override
+  public void onTrouble(int node) {
+    if (probed != null) {
+      probed.suspect(node, now());
+    }
+  }
+
+  @Override
+  public boolean dropsLarge(int node) {
+    return probed != null && probed.dropsLarge(node);
+  }
+
+  @Override
+  public void reconnect(int node) {
+    NodeLink link = nodes.find(node);
+    if (link != null) {
+      link.reconnect();
+    }
   }
 
   /** Sets what sends commands of moved slots to their new groups. */
@@ -352,9 +381,14 @@ public final class ClusterClient implements NodeSender {
       int node, int group, long requestId, long session, long seq, long acked, Batch batch) {
     demand.use(group);
     NodeLink link = nodes.find(node);
-    return link == null
-        ? Sent.DOWN
-        : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
+    Sent sent =
+        link == null
+            ? Sent.DOWN
+            : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
+    if (sent == Sent.DOWN) {
+      onTrouble(node);
+    }
+    return sent;
   }
 
   @Override
@@ -486,6 +520,7 @@ public final class ClusterClient implements NodeSender {
 
   void onNodeDown(NodeLink node) {
     wake.run();
+    onTrouble(node.node());
     admin.onNodeDown(node.node());
     reserveRound.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());

@@ -44,6 +44,7 @@ final class NodeLink implements PeerHandler {
   private final OnDemandLink peer;
   private final ReplyBatch answer = new ReplyBatch();
 
+  private PeerChannel channel;
   private long found;
   private int connections;
   private boolean reportsLeaders;
@@ -306,6 +307,7 @@ final class NodeLink implements PeerHandler {
   @Override
   public void onUp(PeerChannel up) {
 
+    channel = up;
     found = up.hello().id();
     connections++;
     clusterClient.onNodeUp(this);
@@ -321,6 +323,13 @@ final class NodeLink implements PeerHandler {
     lanes = 0;
     if (peer.isOpen() || closed) { // else it was idle, and the node has not failed
       clusterClient.onNodeDown(this);
+    }
+  }
+
+  /** Closes the connection, which is then made anew. */
+  void reconnect() {
+    if (peer.isUp()) {
+      channel.close();
     }
   }
 

@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.ZoneRisk;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.status.GroupView;
 import java.util.List;
@@ -31,6 +32,9 @@ final class AvailabilityChecks {
   /** The state of each group; empty if the nodes have sent only totals. */
   private final List<GroupView> views;
 
+  private final LinkChecks links;
+
+  /** The nodes that have answered, and those that only a faulty link has kept from it. */
   private final Set<Integer> answering;
 
   AvailabilityChecks(HealthFacts facts) {
@@ -38,6 +42,7 @@ final class AvailabilityChecks {
     this.cluster = facts.cluster();
     this.groups = cluster.map().groups();
     this.views = cluster.hasTotals() ? List.of() : GroupView.of(cluster);
+    this.links = new LinkChecks(facts);
     this.answering = nodes(_ -> true);
   }
 
@@ -63,13 +68,31 @@ final class AvailabilityChecks {
         silent(answer -> answer.node().isActive() || holdsReplicas(answer.node().id())),
         "not all nodes answer; restart or reconnect {}");
     checkNodes(findings);
+    links.check(findings);
+    checkZones(findings);
     checkReplicas(findings);
+  }
+
+  private void checkZones(Findings findings) {
+    List<ZoneRisk> risks = ZoneRisk.of(cluster.map());
+    if (!risks.isEmpty()) {
+      String zone = risks.getFirst().zone();
+      List<Integer> stopped =
+          risks.stream().filter(risk -> risk.zone().equals(zone)).map(ZoneRisk::group).toList();
+      findings.add(
+          Problem.ZONE_RISK,
+          WARNING,
+          "the loss of %s would stop %s; REBALANCE STATUS shows whether replicas are moving"
+              .formatted(
+                  zone.isEmpty() ? "the nodes without a zone" : "zone " + zone,
+                  Phrases.groups(stopped)));
+    }
   }
 
   private List<String> silent(Predicate<ClusterStatus.Answer> wanted) {
     return cluster.nodes().stream()
-        .filter(answer -> answer.status() == null && wanted.test(answer))
-        .map(answer -> "node" + answer.node().id())
+        .filter(answer -> !answering.contains(answer.node().id()) && wanted.test(answer))
+        .map(answer -> facts.nodeName(answer.node().id()))
         .toList();
   }
 
@@ -194,7 +217,7 @@ final class AvailabilityChecks {
         cluster.progress().entrySet().stream()
             .filter(node -> node.getValue().phase() == NodeProgress.Phase.CATCHING_UP)
             .map(Map.Entry::getKey)
-            .map(id -> "node" + id)
+            .map(facts::nodeName)
             .toList(),
         "replicas on {} are catching up; NODES shows the progress");
   }
@@ -210,10 +233,13 @@ final class AvailabilityChecks {
   }
 
   private Set<Integer> nodes(Predicate<NodeVitals> wanted) {
-    return facts
-        .nodes()
-        .filter(node -> wanted.test(node.vitals()))
-        .map(NodeStatus::node)
+    return cluster.nodes().stream()
+        .filter(
+            answer ->
+                answer.status() == null
+                    ? links.isBehindFaultyLink(answer.node().id())
+                    : wanted.test(answer.status().vitals()))
+        .map(answer -> answer.node().id())
         .collect(Collectors.toSet());
   }
 

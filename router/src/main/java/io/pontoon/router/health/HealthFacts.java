@@ -1,8 +1,10 @@
 package io.pontoon.router.health;
 
+import io.netty.util.NetUtil;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.protocol.RouterVitals;
+import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.ClusterStatus;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * @param versions the program versions of all members that gossip shows as alive
  * @param evictsAnyKey this router's view of the eviction policy, for nodes that report no vitals
  * @param now Unix seconds
+ * @param routerNames the names of the routers that gossip shows, by ID
  */
 @NullMarked
 public record HealthFacts(
@@ -28,7 +31,22 @@ public record HealthFacts(
     boolean isNodePort,
     List<String> versions,
     boolean evictsAnyKey,
-    long now) {
+    long now,
+    Map<Long, String> routerNames) {
+  /** A node's name, with its host if the nodes have different ones, since pods count from 0. */
+  String nodeName(int id) {
+    NodeInfo node = cluster.map().node(id);
+    boolean hasOwnHost =
+        node != null
+            && !NetUtil.isValidIpV4Address(node.host())
+            && !NetUtil.isValidIpV6Address(node.host())
+            && cluster.map().nodes().stream().anyMatch(other -> !other.host().equals(node.host()));
+    return "node" + id + (hasOwnHost ? " (" + node.host().replaceFirst("\\..*", "") + ")" : "");
+  }
+
+  String routerName(long id) {
+    return "router " + routerNames.getOrDefault(id, Long.toHexString(id));
+  }
 
   /** The status of each node that has answered. */
   Stream<NodeStatus> nodes() {
@@ -39,7 +57,7 @@ public record HealthFacts(
   List<String> nodesWith(Predicate<NodeVitals> condition) {
     return nodes()
         .filter(node -> condition.test(node.vitals()))
-        .map(node -> "node" + node.node())
+        .map(node -> nodeName(node.node()))
         .toList();
   }
 

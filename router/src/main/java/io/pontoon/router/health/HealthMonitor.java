@@ -5,6 +5,7 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.SampleHistory;
 import io.pontoon.common.metrics.SingleWriterHistogram;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.RouterVitals;
 import io.pontoon.common.protocol.RouterVitals.Traffic;
 import io.pontoon.common.topology.ClusterMap;
@@ -14,6 +15,8 @@ import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.status.RouterFacts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -82,9 +85,16 @@ public final class HealthMonitor {
     boolean evictsAnyKey =
         router.evictionPolicy().evicts() && !router.evictionPolicy().sparesLasting();
     long now = router.clock().wallMillis() / 1_000;
+    Map<Long, String> routers = new TreeMap<>();
+    for (Member member : members.get()) {
+      if (member.role() == Hello.Role.ROUTER) {
+        routers.put(member.id(), member.about().clientHostPort());
+      }
+    }
     Verdict verdict =
         Diagnosis.of(
-            new HealthFacts(cluster, vitals(), router.isNodePort(), versions, evictsAnyKey, now));
+            new HealthFacts(
+                cluster, vitals(), router.isNodePort(), versions, evictsAnyKey, now, routers));
     // Remember the time of the last backup. Routers and nodes pass that time to each other, so it
     // survives a rolling restart.
     lastBackup.accumulateAndGet(verdict.lastBackup(), Math::max);

@@ -19,6 +19,8 @@ public enum Problem {
   NEXT_FAILURE_STOPS("NextFailureStops"),
   NODE_DOWN("NodeDown"),
   NODE_ALONE("NodeAlone"),
+  LINK_FAULTY("LinkFaulty"),
+  ZONE_RISK("ZoneRisk"),
   LOG_SYNC_SLOW("LogSyncSlow"),
   RESTARTS("Restarts"),
   ELECTIONS("Elections"),

@@ -122,6 +122,17 @@ final class Alerts {
                 Condition.of(max(NODE, Q.gauge(MetricName.GROUPS_LEADERLESS)), "> 0")
                     .and(Condition.of(health.nodesWithoutLeader(), "== 1"))),
         "Node {{ $labels.node }} of cluster " + NAME + " cannot reach most other nodes.");
+    warning(
+        "LinkFaulty",
+        2,
+        Condition.of(sum(CLUSTER, Q.gauge(MetricName.LINKS_FAULTY)), "> 0")
+            .or(Condition.of(sum(CLUSTER, Q.gauge(MetricName.ROUTER_LINKS_FAULTY)), "> 0")),
+        "Cluster " + NAME + " has a faulty link between running processes.");
+    warning(
+        "ZoneRisk",
+        15,
+        Condition.of(max(CLUSTER, Q.gauge(MetricName.GROUPS_ZONE_RISK)), "> 0"),
+        "The loss of one zone would stop {{ $value }} groups of cluster " + NAME + ".");
     critical(
         "NextFailureStops",
         15,

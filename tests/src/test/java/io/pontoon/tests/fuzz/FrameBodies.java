@@ -25,6 +25,7 @@ import io.pontoon.common.protocol.MapRequest;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodesDown;
+import io.pontoon.common.protocol.Probe;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.archive.ArchiveReply;
 import io.pontoon.common.protocol.archive.ArchiveRequest;
@@ -69,6 +70,7 @@ final class FrameBodies {
     all.put(Frame.LEADER_INFO, message(LeaderInfo.Groups.class));
     all.put(Frame.MAP_REQUEST, MapRequest::read);
     all.put(Frame.COMMITS, method(named(LANE + "wire.CommitNotices"), "read"));
+    all.put(Frame.PROBE, message(Probe.class));
     all.put(Frame.IDLE, body -> {});
     all.put(Frame.NODES_DOWN, message(NodesDown.class));
     all.put(Frame.MAP, message(ClusterMap.class));

@@ -15,6 +15,7 @@ import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -57,6 +58,8 @@ abstract class AlertConditions extends Scenario {
           new Row("NextFailureStops critical", it -> it.kill(3)),
           new Row("NodeDown warning", it -> it.kill(3)),
           new Row("NodeAlone warning", AlertConditions::isolateNode),
+          new Row("LinkFaulty warning", it -> it.separate(it.node(3), it.router(1))),
+          new Row("ZoneRisk warning", 5, config -> config, AlertConditions::crowdZone),
           new Row("Elections warning", AlertConditions::changeLeaders),
           new Row("Restarts warning", AlertConditions::restartNode),
           new Row("WritesUnknown critical", it -> it.loseReply(0)),
@@ -149,6 +152,20 @@ abstract class AlertConditions extends Scenario {
   private void isolateNode() {
     separate(node(3), node(1));
     separate(node(3), node(2));
+  }
+
+  /** Puts two voters of a group into one zone, while a dead node keeps replicas from moving. */
+  private void crowdZone() {
+    List<Integer> ids = new ArrayList<>();
+    world.watch().map().group(1).replicas().forEach(replica -> ids.add(replica.node()));
+    world.nodes().stream().map(SimNode::id).filter(id -> !ids.contains(id)).forEach(ids::add);
+    kill(ids.getLast());
+    List<String> zones = List.of("a", "a", "b", "c");
+    for (int i = 0; i < zones.size(); i++) {
+      String zone = zones.get(i);
+      node(ids.get(i)).restartWith(config -> config.with(NodeConfig.NODE_ZONE, zone));
+      pass(3 * SECOND);
+    }
   }
 
   private void changeLeaders() {

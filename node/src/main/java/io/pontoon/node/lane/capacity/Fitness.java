@@ -1,5 +1,6 @@
 package io.pontoon.node.lane.capacity;
 
+import io.pontoon.common.probe.Reach;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -9,9 +10,10 @@ import org.jspecify.annotations.NullMarked;
  * @param troubles a sum of the constants of this class
  * @param syncMinMillis the shortest of the node's last few WAL syncs; 0 if there were none recently
  * @param syncMaxMillis the longest of them
+ * @param reach how well the links to the node work, for the group in question
  */
 @NullMarked
-public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
+public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis, Reach reach) {
   /** A node without problems. Also used for nodes whose build does not report fitness. */
   public static final Fitness FIT = new Fitness(0, 0, 0);
 
@@ -50,6 +52,15 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
 
   private static final int SLOW_FACTOR = 4;
 
+  /** The fitness of a node as a whole, without regard to its links. */
+  public Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
+    this(troubles, syncMinMillis, syncMaxMillis, Reach.GOOD);
+  }
+
+  Fitness with(Reach inGroup) {
+    return new Fitness(troubles, syncMinMillis, syncMaxMillis, inGroup);
+  }
+
   public boolean has(int anyOf) {
     return (troubles & anyOf) != 0;
   }
@@ -60,7 +71,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
 
   /** Whether this node has a problem, so that another node could be fitter. */
   public boolean isTroubled() {
-    return has(REFUSES_WRITES | LAGS) || syncMinMillis >= SLOW_MILLIS;
+    return has(REFUSES_WRITES | LAGS) || syncMinMillis >= SLOW_MILLIS || reach.isTroubled();
   }
 
   /**
@@ -68,12 +79,25 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
    * other}.
    */
   public boolean yieldsTo(Fitness other) {
-    if (other.refusesWrites()) {
+    if (other.refusesWrites() || (other.reach.lacksMajority() && !reach.lacksMajority())) {
       return false;
     }
     if (refusesWrites()) {
-      return has(DISK_FULL) || !other.has(MEMORY_TIGHT);
+      return has(DISK_FULL) || !other.has(MEMORY_TIGHT) || reach.servesFewerThan(other.reach);
     }
+    if (reach.servesFewerThan(other.reach) || other.reach.servesFewerThan(reach)) {
+      return reach.servesFewerThan(other.reach);
+    }
+    return worksSlowerThan(other)
+        || (reach.isWeakerThan(other.reach) && !other.has(LAGS) && !other.isSlowerThan(this, 2));
+  }
+
+  /** Whether the only reason to yield to the other node is that its links are faster. */
+  public boolean hasOnlySlowerLinksThan(Fitness other) {
+    return !refusesWrites() && !worksSlowerThan(other) && reach.isOnlySlowerThan(other.reach);
+  }
+
+  private boolean worksSlowerThan(Fitness other) {
     return !other.has(has(BEHIND) ? BEHIND : LAGS)
         && (has(LAGS) ? !other.isSlowerThan(this, 2) : isSlowerThan(other, 1));
   }
@@ -82,7 +106,8 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   public boolean mayTakeOverFrom(Fitness leader) {
     return !has(DISK_FULL | LAGS)
         && (!has(MEMORY_FULL) || leader.has(MEMORY_FULL))
-        && !isSlowerThan(leader, 2);
+        && !isSlowerThan(leader, 2)
+        && reach.isAsGoodAs(leader.reach);
   }
 
   /**
@@ -98,6 +123,9 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   public String describe() {
     if (refusesWrites()) {
       return has(DISK_FULL) ? "its disk is full" : "it has reached memory.max or tiering.data-max";
+    }
+    if (reach.isTroubled() && !has(LAGS) && syncMinMillis < SLOW_MILLIS) {
+      return reach.describe();
     }
     if (has(INDEXING)) {
       return "it is rebuilding its search indexes";

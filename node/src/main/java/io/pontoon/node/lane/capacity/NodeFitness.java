@@ -1,10 +1,13 @@
 package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.WarmUp;
+import io.pontoon.common.probe.LinkView;
+import io.pontoon.common.topology.GroupInfo;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,6 +33,7 @@ public final class NodeFitness {
   private final AtomicBoolean memoryFull = new AtomicBoolean();
   private final WarmUp warmUp;
   private volatile boolean isCold;
+  private volatile Supplier<LinkView> links = () -> LinkView.EMPTY;
 
   /**
    * The node is unfit at its own memory limit. Reaching the node's share of {@code maxmemory} does
@@ -77,6 +81,26 @@ public final class NodeFitness {
 
   public boolean isCold() {
     return isCold;
+  }
+
+  /** Sets the source of the link reports; before the node starts. */
+  public void links(Supplier<LinkView> source) {
+    links = source;
+  }
+
+  /** Whether the links of a node could make it unfit in some group. */
+  public boolean hasDoubtfulLinks(int node) {
+    return links.get().isDoubtful(node);
+  }
+
+  /** Adds to a node's fitness how well the routers and a group's replicas can use that node. */
+  public Fitness inGroup(Fitness fitness, int node, GroupInfo group) {
+    return fitness.with(links.get().reach(node, group));
+  }
+
+  /** The fitness of another node to lead this group. */
+  public Fitness of(int node, GroupInfo group) {
+    return inGroup(of(node), node, group);
   }
 
   public void told(int node, Fitness fitness) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeMemory;
@@ -73,6 +74,18 @@ public final class Lanes {
   /** Called once, before the node accepts connections. */
   public void vitals(Vitals meter) {
     vitals = meter;
+  }
+
+  /** Connects the lanes with the node's link monitor. Called once, before the lanes start. */
+  public void watchLinks(LinkMonitor monitor) {
+    fitness().links(monitor::view);
+    array[0].parts().heartbeat().bypass(monitor::channelTo);
+    lanes.forEach(lane -> lane.parts().links().onBroken(monitor::suspect));
+  }
+
+  /** The peers whose heartbeats arrive. Any thread. */
+  public List<Integer> heardPeers() {
+    return array[0].parts().heartbeat().heardPeers();
   }
 
   public List<Lane> all() {
@@ -373,7 +386,7 @@ public final class Lanes {
     int node = replica.info().nodeOf(follower.replica());
     return follower.answering()
         && lane.parts().heartbeat().view().isHeard(node)
-        && !lane.parts().fitness().of(node).isTroubled();
+        && !lane.parts().fitness().of(node, replica.info()).isTroubled();
   }
 
   private static boolean isWarm(Lane lane, Replica replica, Status.Follower follower) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane.replicas;
 
+import io.pontoon.common.probe.GrowingWait;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.Fitness;
 import io.pontoon.node.lane.capacity.NodeFitness;
@@ -20,24 +21,35 @@ public final class LeaderTransfer {
   private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
   private static final long LOOK_NANOS = 200_000_000;
   private static final long HEALTHY_NANOS = 5_000_000_000L;
+  private static final long HEALTHY_NANOS_MAX = 300_000_000_000L;
   private static final long CAUGHT_UP_ENTRIES = 128;
 
+  private final int self;
   private final LaneReplicas replicas;
   private final NodeFitness fitness;
   private long lookedAt = Long.MIN_VALUE;
 
   /**
-   * For groups that should be led elsewhere: the replica that the map names, and since when it has
-   * been healthy.
+   * For groups that should be led elsewhere: the replica that the map names, and when it will have
+   * been healthy for long enough.
    */
   private final TreeMap<Integer, Candidate> candidates = new TreeMap<>();
 
-  private record Candidate(int replica, long since) {}
+  private record Candidate(int replica, long due) {}
+
+  /** How long each node must be healthy. It grows each time that leadership returns to the node. */
+  private final TreeMap<Integer, GrowingWait> waits = new TreeMap<>();
+
+  /** The preferred node of each group that it has led, and whether it has lost that leadership. */
+  private final TreeMap<Integer, Tenure> tenures = new TreeMap<>();
+
+  private record Tenure(int node, boolean isLost) {}
 
   /** The replica that the map named first at the last check, by group. */
   private final TreeMap<Integer, Integer> named = new TreeMap<>();
 
-  public LeaderTransfer(LaneReplicas replicas, NodeFitness fitness) {
+  public LeaderTransfer(int self, LaneReplicas replicas, NodeFitness fitness) {
+    this.self = self;
     this.fitness = fitness;
     this.replicas = replicas;
   }
@@ -51,12 +63,32 @@ public final class LeaderTransfer {
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.at(i);
       GroupInfo.ReplicaInfo first = replica.info().replicas().getFirst();
+      countReturn(replica, first.node(), now);
       if (first.id() == replica.replica() || !replica.leads() || !replica.info().isSteady()) {
         forget(replica, first);
       } else {
         look(replica, first.id(), now, wallMillis);
       }
     }
+  }
+
+  /** Every replica counts the returns to the preferred node, since any may lead after a failure. */
+  private void countReturn(Replica replica, int preferred, long now) {
+    int leader = replica.leaderNode();
+    Tenure known = tenures.get(replica.group());
+    boolean hasLed = known != null && known.node == preferred;
+    if (leader == preferred && (!hasLed || known.isLost)) {
+      if (hasLed) {
+        waitFor(preferred).failed(now);
+      }
+      tenures.put(replica.group(), new Tenure(preferred, false));
+    } else if (leader != preferred && leader > 0 && known != null) {
+      tenures.compute(replica.group(), (_, _) -> hasLed ? new Tenure(preferred, true) : null);
+    }
+  }
+
+  private GrowingWait waitFor(int node) {
+    return waits.computeIfAbsent(node, _ -> new GrowingWait(HEALTHY_NANOS, HEALTHY_NANOS_MAX));
   }
 
   private void forget(Replica replica, GroupInfo.ReplicaInfo first) {
@@ -66,8 +98,12 @@ public final class LeaderTransfer {
 
   private void look(Replica replica, int target, long now, long wallMillis) {
     replica.time(now, wallMillis);
-    Fitness theirs = fitness.of(replica.info().nodeOf(target));
-    if (!isWell(replica, target) || !theirs.mayTakeOverFrom(fitness.own())) {
+    int node = replica.info().nodeOf(target);
+    Fitness theirs = fitness.of(node, replica.info());
+    Fitness own = fitness.inGroup(fitness.own(), self, replica.info());
+    GrowingWait wait = waitFor(node);
+    if (!isWell(replica, target) || !theirs.mayTakeOverFrom(own)) {
+      wait.keep(now);
       candidates.remove(replica.group());
       return;
     }
@@ -75,16 +111,16 @@ public final class LeaderTransfer {
     boolean wanted = before != null && before != target;
     Candidate known = candidates.get(replica.group());
     if (wanted) {
-      known = new Candidate(target, now - HEALTHY_NANOS);
-    } else if (known == null || known.replica != target) {
       known = new Candidate(target, now);
+    } else if (known == null || known.replica != target) {
+      known = new Candidate(target, now + wait.nanos(now));
     }
     boolean isColder = theirs.has(Fitness.COLD) && !fitness.isCold();
-    if (now - known.since >= HEALTHY_NANOS && (wanted || !isColder)) {
+    if (now - known.due >= 0 && (wanted || !isColder)) {
       log.info("group {}: transferring leadership to replica {}", replica.group(), target);
       replica.transferLeadership(target);
       replicas.activate(replica);
-      known = new Candidate(target, now);
+      known = new Candidate(target, now + wait.nanos(now));
     }
     candidates.put(replica.group(), known);
   }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.LeaderInfo;
+import io.pontoon.common.topology.GroupInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -61,6 +62,15 @@ public final class LeaderBroadcast {
   public int leader(int group) {
     LeaderInfo leaderInfo = byGroup.get(group);
     return leaderInfo == null ? 0 : leaderInfo.leader();
+  }
+
+  /** The nodes that lead data groups, and 0 if some such group has no known leader. */
+  public List<Integer> dataLeaders() {
+    return byGroup.values().stream()
+        .filter(info -> info.group() != GroupInfo.META)
+        .map(LeaderInfo::leader)
+        .distinct()
+        .toList();
   }
 
   public boolean leadsAny(int node) {

@@ -13,6 +13,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -26,6 +27,9 @@ public final class PeerLinks {
   /** How much bulk data may be queued on a connection, and so delay a heartbeat. */
   private static final long BULK_BYTES = 1 << 20;
 
+  /** A link that is given this much between two ticks may delay the heartbeats on it. */
+  private static final long BUSY_BYTES = 16 << 10;
+
   private static final long IDLE_NANOS = 10_000_000_000L;
 
   private final PeerNetwork network;
@@ -35,6 +39,11 @@ public final class PeerLinks {
   private final IntFunction<PeerTarget> targets;
   private final int messageBytes;
   private OnDemandLink[] links = new OnDemandLink[8];
+
+  /** The bytes sent to each node since the last call of {@link #findBusy}. */
+  private long[] sentBytes = new long[links.length];
+
+  private IntConsumer broken = _ -> {};
   private BitSet known = new BitSet();
   private boolean closed;
   private Runnable drained = () -> {};
@@ -55,10 +64,11 @@ public final class PeerLinks {
     this.targets = targets;
     this.loop = loop;
     this.self = self;
-    this.handler = new NodeHandler(nodeMessageHandler);
+    this.handler = new NodeHandler(nodeMessageHandler, node -> broken.accept(node));
   }
 
-  private record NodeHandler(NodeMessageHandler nodeMessageHandler) implements PeerHandler {
+  private record NodeHandler(NodeMessageHandler nodeMessageHandler, IntConsumer broken)
+      implements PeerHandler {
     @Override
     public void onUp(PeerChannel peer) {
       nodeMessageHandler.onUp(peer);
@@ -66,6 +76,7 @@ public final class PeerLinks {
 
     @Override
     public void onDown(PeerChannel peer) {
+      broken.accept((int) peer.hello().id());
       nodeMessageHandler.onDown(peer);
     }
 
@@ -81,6 +92,7 @@ public final class PeerLinks {
     known.clear((int) self.id());
     if (known.length() > links.length) {
       links = Arrays.copyOf(links, known.length());
+      sentBytes = Arrays.copyOf(sentBytes, known.length());
     }
     for (int id = 0; id < links.length; id++) {
       if (known.get(id) && (links[id] != null || neighbors.get(id))) {
@@ -127,9 +139,25 @@ public final class PeerLinks {
   public void send(int node, ByteBuf frame) {
     OnDemandLink link = use(node);
     if (link != null) {
+      sentBytes[node] += frame.readableBytes();
       link.send(frame);
     } else {
       frame.release();
+    }
+  }
+
+  /** Sets what is told the node of each connection that ends. */
+  public void onBroken(IntConsumer action) {
+    broken = action;
+  }
+
+  /** Passes on each node that has been sent much since the last call, or has frames waiting. */
+  public void findBusy(IntConsumer busy) {
+    for (int node = 0; node < links.length; node++) {
+      if (links[node] != null && sentBytes[node] + links[node].waitingBytes() >= BUSY_BYTES) {
+        busy.accept(node);
+      }
+      sentBytes[node] = 0;
     }
   }
 
@@ -151,6 +179,7 @@ public final class PeerLinks {
   public void sendBulk(int node, ByteBuf frame) {
     OnDemandLink link = use(node);
     if (link != null) {
+      sentBytes[node] += frame.readableBytes();
       link.send(frame, drained);
     } else {
       frame.release();

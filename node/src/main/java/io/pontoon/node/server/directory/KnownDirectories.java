@@ -44,7 +44,7 @@ public final class KnownDirectories {
   /** See {@code NodeMessageHandler.isListenedTo}. */
   public boolean isListenedTo(PeerChannel node) {
     Hello hello = node.hello();
-    if (hello.role() != Hello.Role.NODE) {
+    if (hello.role().process() != Hello.Role.NODE) {
       log.warn("closing {}: it has sent a frame that only nodes may send", node);
       node.close();
       return false;

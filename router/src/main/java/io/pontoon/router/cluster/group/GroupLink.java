@@ -49,6 +49,7 @@ public final class GroupLink {
   private final GroupSession groupSession;
   private final MovedCommands movedCommands;
   private final JointBatches joint;
+  private final ParkedBatches parked;
   private boolean isRemoved;
 
   private long notBefore = Long.MIN_VALUE; // monotonic time may be negative
@@ -104,6 +105,7 @@ public final class GroupLink {
             (session, batch) -> nodeSender.keepReplies(group, session, batch));
     this.movedCommands = new MovedCommands(groupQueue, groupSession, requestErrors, nodeSender);
     this.joint = new JointBatches(groupQueue, meters);
+    this.parked = new ParkedBatches(settings, requestErrors);
   }
 
   /**
@@ -270,11 +272,14 @@ public final class GroupLink {
 
   /** Bytes of commands that wait or are in flight. */
   public long waitingBytes() {
-    return groupQueue.waitingBytes();
+    return groupQueue.waitingBytes() + parked.bytes();
   }
 
   public boolean idle() {
-    return groupQueue.idle() && movedCommands.isEmpty() && !groupSession.owesConfirmation();
+    return groupQueue.idle()
+        && movedCommands.isEmpty()
+        && !groupSession.owesConfirmation()
+        && parked.isEmpty();
   }
 
   /**
@@ -403,8 +408,12 @@ public final class GroupLink {
     return false;
   }
 
+  private static long nextRequestId(Batch batch) {
+    return batch.serial << TRANSMISSION_BITS | batch.transmission + 1 & 0xffff;
+  }
+
   private NodeSender.Sent send(Batch batch, int node, long seq, long now) {
-    long requestId = batch.serial << TRANSMISSION_BITS | batch.transmission + 1 & 0xffff;
+    long requestId = nextRequestId(batch);
     long terms = ReadTerms.LEADER.word() | (batch.since < 0 ? 0 : ClientBatch.MARK_CHANGES);
     NodeSender.Sent sent =
         batch.ordered
@@ -436,6 +445,7 @@ public final class GroupLink {
     BatchQueue queue = at >= 0 ? ordered : reads;
     at = at >= 0 ? at : reads.find(serial);
     if (at < 0) {
+      onParkedReply(parked.find(serial), node, reply, now);
       // The batch has expired, or another transmission of it was replied to before.
       if (reply.status() == Status.OK || reply.status() == Status.BUSY) {
         ledBy(node, now); // An idle link would otherwise never find a slow leader again.
@@ -669,6 +679,10 @@ public final class GroupLink {
     requestErrors.expireReads(now);
     movedCommands.expire(now);
     groupSession.expire(now);
+    passBlockedBatch();
+    if (!parked.isEmpty()) {
+      parked.onTimer(now, each -> sendParked(each, now));
+    }
     if (isRemoved) {
       groupSession.forgotten();
     }
@@ -678,6 +692,7 @@ public final class GroupLink {
     }
     Batch oldest = groupQueue.oldestInFlight();
     if (oldest != null && isUnanswered(oldest, lastHeard, now)) {
+      nodeSender.onTrouble(oldest.node);
       requestErrors.silent();
       groupQueue.takeBack();
       leaderCache.lost();
@@ -686,6 +701,52 @@ public final class GroupLink {
     }
     resubmitMoved(now);
     flush(now);
+  }
+
+  /**
+   * Begins a new session if the oldest batch has expired on a link that drops large packets. It
+   * would block every new connection, and the commands of all other clients behind it.
+   */
+  private void passBlockedBatch() {
+    Batch oldest = ordered.size() == 0 ? null : ordered.get(0);
+    if (oldest == null || !oldest.expired || oldest.count() == 0) {
+      return;
+    }
+    int node = leaderCache.leader() != 0 ? leaderCache.leader() : oldest.node;
+    if (nodeSender.dropsLarge(node)) {
+      groupQueue.takeBack();
+      groupSession.begin(parked);
+      nodeSender.reconnect(node);
+    }
+  }
+
+  private void sendParked(ParkedBatches.Parked each, long now) {
+    Batch batch = each.batch();
+    int node = leaderCache.leader() != 0 ? leaderCache.leader() : leaderCache.nextReplica();
+    long acked = batch.seq == 1 ? each.known() : 0;
+    if (!nodeSender.dropsLarge(node)
+        && nodeSender.send(
+                node, group, nextRequestId(batch), each.session(), batch.seq, acked, batch)
+            == NodeSender.Sent.YES) {
+      batch.sent(node, now);
+    }
+  }
+
+  /** {@code each} is null if the reply is not for a parked batch. */
+  private void onParkedReply(ParkedBatches.Parked each, int node, GroupReply reply, long now) {
+    if (each == null) {
+      return;
+    }
+    Status status = reply.status();
+    if (status == Status.OK && reply.count() == each.batch().count()) {
+      parked.remove(each);
+      deliver(each.batch(), reply, ReplyTimes.unreported(group, node, now, 0));
+    } else if (status == Status.NOT_LEADER && leaderCache.leader() == node) {
+      leaderCache.refused(node, reply.leaderHint());
+    } else if ((status == Status.GAP || status == Status.NO_SESSION)
+        && !parked.hasPredecessor(each)) {
+      parked.drop(each);
+    }
   }
 
   private boolean isUnanswered(Batch batch, long since, long now) {

@@ -13,7 +13,7 @@ final class GroupSession {
   private static final long KEPT_MAX = 64 << 10;
 
   /** A followed batch is sent for as long as a group keeps replies. */
-  private static final long FOLLOWED_NANOS = 600_000_000_000L;
+  static final long FOLLOWED_NANOS = 600_000_000_000L;
 
   private final ClientSettings settings;
   private final GroupQueue groupQueue;
@@ -251,6 +251,11 @@ final class GroupSession {
    * an INDETERMINATE error.
    */
   void begin() {
+    begin(null);
+  }
+
+  /** As {@link #begin()}. Batches whose replies are still needed go to {@code parked}, if given. */
+  void begin(ParkedBatches parked) {
     for (int i = 0; i < ordered.size(); ) {
       Batch batch = ordered.get(i);
       if (batch.seq != 0 && !batch.expired && !batch.surelyNotDone()) {
@@ -258,8 +263,10 @@ final class GroupSession {
       }
       if (batch.expired) {
         groupQueue.leaves(ordered, i);
-        requestErrors.lost(batch, id, knownAtFirst);
-        groupQueue.recycle(batch);
+        if (parked == null || !parked.add(batch, id, knownAtFirst)) {
+          requestErrors.lost(batch, id, knownAtFirst);
+          groupQueue.recycle(batch);
+        }
       } else {
         batch.seq = 0;
         i++;

@@ -66,6 +66,17 @@ public interface NodeSender {
     return false;
   }
 
+  /** Reports that the node has not replied in time, or cannot be reached. */
+  default void onTrouble(int node) {}
+
+  /** Whether the link to the node is known to drop large packets. */
+  default boolean dropsLarge(int node) {
+    return false;
+  }
+
+  /** Replaces the connection to the node, because data that cannot arrive blocks it. */
+  default void reconnect(int node) {}
+
   /** The node believed to lead a group; 0 when none is known. */
   int leader(int group);
 

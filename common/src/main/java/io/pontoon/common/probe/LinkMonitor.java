@@ -1,0 +1,336 @@
+package io.pontoon.common.probe;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.membership.Member;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.net.PeerHandler;
+import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.LinkReport;
+import io.pontoon.common.protocol.LinkReport.Link;
+import io.pontoon.common.protocol.LinkReport.State;
+import io.pontoon.common.protocol.Probe;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Probes the links of one process, and gathers the reports of the others. Its state belongs to the
+ * process's first loop. Public methods may be called on any thread, unless they say otherwise.
+ */
+@NullMarked
+public final class LinkMonitor {
+  private static final Logger log = LoggerFactory.getLogger(LinkMonitor.class);
+  private static final long TICK_NANOS = 200_000_000;
+
+  /** If a tick is this late, replies may be waiting unread, so no probe times out. */
+  private static final long STALL_NANOS = 600_000_000;
+
+  /**
+   * Links come up at different times after a start, or after all of them have failed. Their faults
+   * are not reported for this long, or leaders would move to the node that happened to be first.
+   */
+  private static final long SETTLING_NANOS = 3_000_000_000L;
+
+  /** Enough to move a leader, and few enough for a probe to fit into one packet. */
+  private static final int RELAYED_MAX = 8;
+
+  /** More reports would not change the verdict's sentence. */
+  private static final int SHOWN_MAX = 64;
+
+  /** What the monitor needs to know about its process. Called on the first loop. */
+  public interface Process {
+    /** The nodes to probe now; none before the cluster's version has probes. */
+    BitSet nodes(long now);
+
+    /** Whether the node has announced that it is busy with a large command. */
+    boolean isPaused(int node, long now);
+
+    /** The nodes that lead data groups, and 0 if some group has no known leader. */
+    List<Integer> leaders(long now);
+
+    /** See {@link LinkReport#stranded}. */
+    default boolean isStranded(LinkReport own, long now) {
+      return false;
+    }
+
+    /** A node has replied to a probe. */
+    default void onReply(int node, Probe reply, long now) {}
+  }
+
+  /** What other threads may read. */
+  private record Published(
+      LinkReport own, LinkView view, List<LinkReport> relayable, List<Integer> leaders) {}
+
+  private final Hello self;
+  private final long run;
+  private final PeerNetwork network;
+  private final IntFunction<PeerTarget> targets;
+  private final Scheduler loop;
+  private final Clock clock;
+  private final List<LoopLag> lags;
+  private final TreeMap<Integer, ProbedLink> links = new TreeMap<>();
+  private final ReceivedReports received = new ReceivedReports();
+  private final ComplaintBudget budget = new ComplaintBudget();
+  private final Set<Integer> suspected = new ConcurrentSkipListSet<>();
+  private volatile Published published;
+  private volatile boolean stopped;
+  private @Nullable Running running;
+
+  /**
+   * @param run distinguishes the runs of this process
+   * @param loops the threads that send and answer probes
+   */
+  public LinkMonitor(
+      Hello self,
+      long run,
+      PeerNetwork network,
+      IntFunction<PeerTarget> targets,
+      List<Scheduler> loops,
+      Clock clock) {
+    this.self = self;
+    this.run = run;
+    this.network = network;
+    this.targets = targets;
+    this.loop = loops.getFirst();
+    this.clock = clock;
+    this.lags = loops.stream().map(each -> new LoopLag(each, clock)).toList();
+    LinkReport none = new LinkReport(self.role(), self.id(), 0, 0, false, false, List.of());
+    this.published = new Published(none, LinkView.EMPTY, List.of(), List.of());
+  }
+
+  public void start(Process process) {
+    lags.forEach(LoopLag::start);
+    loop.execute(
+        () -> {
+          Running started = new Running(process);
+          running = started;
+          started.tick();
+        });
+  }
+
+  /** Stops probing. The connections close at the next tick, if the loop still runs. */
+  public void stop() {
+    stopped = true;
+    lags.forEach(LoopLag::stop);
+  }
+
+  public LinkView view() {
+    return published.view;
+  }
+
+  public LinkReport own() {
+    return published.own;
+  }
+
+  /** The faults that this process has found, and those that others have reported to it. */
+  public List<LinkReport> faults() {
+    Published now = published;
+    return Stream.concat(Stream.of(now.own.faults()), now.relayable.stream())
+        .filter(LinkReport::hasFault)
+        .limit(SHOWN_MAX)
+        .toList();
+  }
+
+  /** The number of this process's faulty links to nodes that gossip shows as alive. */
+  public long faultyLinks(List<Member> members) {
+    LinkReport own = own();
+    return members.stream()
+        .filter(node -> node.role() == Hello.Role.NODE && node.state() == Member.State.ALIVE)
+        .filter(node -> own.to((int) node.id()).state() != State.GOOD)
+        .count();
+  }
+
+  /** Reports that another connection to the node is silent or has broken. */
+  public void suspect(int node) {
+    suspected.add(node);
+  }
+
+  /** The probe connection to a node, if it works. Only on the first loop. */
+  public @Nullable PeerChannel channelTo(int node) {
+    ProbedLink link = links.get(node);
+    return link == null ? null : link.usableChannel();
+  }
+
+  /** Wraps the handler of a connection that a node has accepted. */
+  public PeerHandler accepting(PeerHandler others) {
+    return new ProbeResponder(this, others);
+  }
+
+  Probe reply(Hello to, Probe probe) {
+    List<LinkReport> reports =
+        to.role().process() == Hello.Role.NODE
+            ? reportsFor((int) to.id())
+            : reports(LinkReport::stranded);
+    int padding = Math.min(probe.padding().length, ProbedLink.PADDING_BYTES);
+    return new Probe(probe.number(), run, reports, published.leaders, new byte[padding]);
+  }
+
+  private List<LinkReport> reportsFor(int node) {
+    return reports(report -> self.role() == Hello.Role.NODE && !report.to(node).state().isUsable());
+  }
+
+  private List<LinkReport> reports(Predicate<LinkReport> relayed) {
+    Published now = published;
+    return Stream.concat(
+            Stream.of(now.own), now.relayable.stream().filter(relayed).limit(RELAYED_MAX))
+        .toList();
+  }
+
+  void onProbe(Hello from, Probe probe) {
+    long now = clock.monotonicNanos();
+    loop.execute(
+        () -> {
+          if (running != null) {
+            running.receive(from.role().process(), from.id(), probe, now);
+          }
+        });
+  }
+
+  /** The work on the first loop. */
+  private final class Running implements ProbedLink.Owner {
+    private final Process process;
+    private long tickedAt = clock.monotonicNanos();
+    private long settledAt;
+
+    /** Whether the nodes should get the reports without waiting for the next probe. */
+    private boolean hasNews;
+
+    Running(Process process) {
+      this.process = process;
+    }
+
+    void tick() {
+      if (stopped) {
+        links.values().forEach(ProbedLink::close);
+        links.clear();
+        return;
+      }
+      loop.schedule(this::tick, TICK_NANOS);
+      long now = clock.monotonicNanos();
+      boolean hasStalled = now - tickedAt > STALL_NANOS;
+      budget.elapse(now - tickedAt);
+      tickedAt = now;
+      follow(process.nodes(now), now);
+      links.forEach(
+          (node, link) -> {
+            if (suspected.remove(node)) {
+              link.suspect();
+            }
+            if (hasStalled || process.isPaused(node, now)) {
+              link.excuseWait(now);
+            }
+            link.tick(now);
+          });
+      publish(now);
+      if (hasNews) {
+        hasNews = false;
+        links.values().forEach(ProbedLink::push);
+      }
+    }
+
+    private void follow(BitSet nodes, long now) {
+      if (links.isEmpty()) {
+        settledAt = now + SETTLING_NANOS;
+      }
+      for (int node : List.copyOf(links.keySet())) {
+        if (!nodes.get(node)) {
+          links.remove(node).close();
+          budget.recovered(node);
+        }
+      }
+      nodes.stream().forEach(node -> links.computeIfAbsent(node, this::connect));
+    }
+
+    private ProbedLink connect(int node) {
+      return new ProbedLink(
+          node,
+          this,
+          clock,
+          handler -> network.connect(loop, targets.apply(node), self.ofProbes(), handler));
+    }
+
+    private void publish(long now) {
+      long lag = lags.stream().mapToLong(LoopLag::nanos).max().orElse(0);
+      boolean isSettling = now - settledAt < 0;
+      List<Link> found = new ArrayList<>();
+      links.forEach(
+          (node, link) -> {
+            if (isSettling && !link.history().isUsable()) {
+              link.history().excuse();
+              found.add(new Link(node, State.GOOD, 0));
+            } else {
+              found.add(link.history().link(node, lag + received.lagNanos(node), now));
+            }
+          });
+      LinkReport own = report(found, lag, false, now);
+      own = report(found, lag, process.isStranded(own, now), now);
+      List<LinkReport> all = new ArrayList<>(received.all(now));
+      all.add(own);
+      published =
+          new Published(own, new LinkView(all), received.relayable(now), process.leaders(now));
+    }
+
+    private LinkReport report(List<Link> found, long lag, boolean stranded, long now) {
+      int lagMicros = Math.clamp(lag / 1_000, 0, Integer.MAX_VALUE);
+      return new LinkReport(
+          self.role(), self.id(), 0, lagMicros, budget.isMuted(now), stranded, found);
+    }
+
+    void receive(Hello.Role role, long id, Probe probe, long now) {
+      for (LinkReport report : probe.reports()) {
+        if (report.role() != self.role() || report.id() != self.id()) {
+          boolean isDirect = report.role() == role && report.id() == id;
+          hasNews |=
+              received.add(report, isDirect, now) && isDirect && self.role() == Hello.Role.NODE;
+        }
+      }
+    }
+
+    @Override
+    public Probe probe(int node, long number, int paddingBytes) {
+      return new Probe(number, run, reportsFor(node), List.of(), new byte[paddingBytes]);
+    }
+
+    @Override
+    public void onReply(int node, Probe reply, long now) {
+      receive(Hello.Role.NODE, node, reply, now);
+      process.onReply(node, reply, now);
+    }
+
+    @Override
+    public void onChange(int node, long now) {
+      hasNews = true;
+      long usable = links.values().stream().filter(link -> link.history().isUsable()).count();
+      ProbedLink link = links.get(node);
+      if (link != null && link.history().isUsable()) {
+        log.info("the link to node {} works again", node);
+        budget.recovered(node);
+        settledAt = usable == 1 && links.size() > 1 ? now + SETTLING_NANOS : settledAt;
+        return;
+      }
+      log.info("the link to node {} does not answer probes", node);
+      if (now - settledAt >= 0 && published.leaders.contains(node)) {
+        budget.strike(node, now);
+      }
+      for (ProbedLink each : links.values()) {
+        each.suspect(); // The fault may be this host's, and then all links should show it at once.
+        if (usable == 0 && links.size() > 1) {
+          each.history().excuse();
+        }
+      }
+    }
+  }
+}

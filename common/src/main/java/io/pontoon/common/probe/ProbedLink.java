@@ -1,0 +1,191 @@
+package io.pontoon.common.probe;
+
+import io.netty.buffer.ByteBuf;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.net.PeerChannel;
+import io.pontoon.common.net.PeerHandler;
+import io.pontoon.common.net.PeerLink;
+import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.LinkReport.State;
+import io.pontoon.common.protocol.Probe;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The probe connection to one node. One probe is in flight at a time. A small probe measures the
+ * round trip, and a large one follows it when that is due. Owned by the monitor's loop.
+ */
+@NullMarked
+final class ProbedLink implements PeerHandler {
+  /** Longer than a jumbo frame, and short enough for TCP's initial congestion window. */
+  static final int PADDING_BYTES = 10_000;
+
+  private static final long INTERVAL_NANOS = 300_000_000;
+
+  /** Large probes are rare while nothing is suspected, because traffic between zones is billed. */
+  private static final long LARGE_INTERVAL_NANOS = 5_000_000_000L;
+
+  /** Long enough for TCP to send a lost packet twice more. Round trips are added to it. */
+  private static final long TIMEOUT_NANOS = 1_200_000_000;
+
+  /** What a link needs of its monitor. */
+  interface Owner {
+    Probe probe(int node, long number, int paddingBytes);
+
+    void onReply(int node, Probe reply, long now);
+
+    /** Called when the link has become usable or unusable. */
+    void onChange(int node, long now);
+  }
+
+  private final int node;
+  private final Owner owner;
+  private final Clock clock;
+  private final LinkHistory history = new LinkHistory();
+  private final PeerLink link;
+  private @Nullable PeerChannel channel;
+  private long number;
+  private boolean isWaiting = true;
+  private boolean isLarge;
+  private boolean lostLarge;
+  private boolean isSuspected = true;
+
+  /** When the wait for a reply began, which may be before there was a connection. */
+  private long waitingSince;
+
+  private long sentAt;
+  private long largeAt;
+
+  ProbedLink(int node, Owner owner, Clock clock, Function<PeerHandler, PeerLink> connect) {
+    this.node = node;
+    this.owner = owner;
+    this.clock = clock;
+    this.waitingSince = clock.monotonicNanos();
+    this.link = connect.apply(this);
+  }
+
+  LinkHistory history() {
+    return history;
+  }
+
+  /** The connection, if it works. */
+  @Nullable PeerChannel usableChannel() {
+    return channel != null && history.isUsable() && channel.isWritable() ? channel : null;
+  }
+
+  /** Makes the next probe a large one. */
+  void suspect() {
+    isSuspected = true;
+  }
+
+  /** Restarts the timeout, because one of the two processes could not work. */
+  void excuseWait(long now) {
+    waitingSince = now;
+  }
+
+  void tick(long now) {
+    if (!isWaiting && now - sentAt >= INTERVAL_NANOS) {
+      waitingSince = now;
+      send(false, now);
+    } else if (isWaiting && now - waitingSince >= TIMEOUT_NANOS + 3 * history.roundTrip()) {
+      timeOut(now);
+    }
+  }
+
+  private void timeOut(long now) {
+    boolean wasUsable = history.isUsable();
+    boolean again = lostLarge;
+    lostLarge = isLarge && channel != null;
+    history.failed(lostLarge && again ? State.DROPS_LARGE : State.UNREACHABLE);
+    waitingSince = now;
+    if (channel != null) {
+      // The connection may be blocked for good, and TCP would retry ever more rarely.
+      channel.close();
+      channel = null;
+    }
+    if (wasUsable) {
+      owner.onChange(node, now);
+    }
+  }
+
+  private void send(boolean large, long now) {
+    isWaiting = true;
+    isLarge = large;
+    sentAt = now;
+    if (channel != null) {
+      Probe probe = owner.probe(node, ++number, large ? PADDING_BYTES : 0);
+      channel.send(Frame.of(channel.alloc(), Frame.PROBE, probe));
+    }
+  }
+
+  /** Sends the reports now, without waiting for the next probe. */
+  void push() {
+    PeerChannel usable = usableChannel();
+    if (usable != null) {
+      usable.send(Frame.of(usable.alloc(), Frame.PROBE, owner.probe(node, 0, 0)));
+    }
+  }
+
+  @Override
+  public void onUp(PeerChannel peer) {
+    channel = peer;
+    long now = clock.monotonicNanos();
+    if (!isWaiting || !history.isUsable()) {
+      waitingSince = now;
+    }
+    send(false, now);
+  }
+
+  @Override
+  public void onDown(PeerChannel peer) {
+    channel = null;
+    isSuspected = true;
+  }
+
+  @Override
+  public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
+    if (kind != Frame.PROBE) {
+      throw new IllegalArgumentException("a frame of kind " + kind + " is not for probes");
+    }
+    Probe reply = Frame.message(Probe.class, body);
+    if (channel == null || !isWaiting || reply.number() != number) {
+      return;
+    }
+    long now = clock.monotonicNanos();
+    isWaiting = false;
+    owner.onReply(node, reply, now);
+    if (isLarge) {
+      onLargeReply(now);
+    } else {
+      onSmallReply(reply, now);
+    }
+  }
+
+  private void onSmallReply(Probe reply, long now) {
+    history.answered(reply.run(), now - sentAt, now);
+    if (lostLarge) {
+      history.failed(State.DROPS_LARGE);
+    }
+    if (isSuspected || !history.isUsable() || now - largeAt >= LARGE_INTERVAL_NANOS) {
+      isSuspected = false;
+      waitingSince = now;
+      send(true, now);
+    }
+  }
+
+  private void onLargeReply(long now) {
+    boolean wasUsable = history.isUsable();
+    largeAt = now;
+    lostLarge = false;
+    history.works(now);
+    if (!wasUsable) {
+      owner.onChange(node, now);
+    }
+  }
+
+  void close() {
+    channel = null;
+    link.close();
+  }
+}

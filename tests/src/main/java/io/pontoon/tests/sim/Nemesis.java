@@ -149,6 +149,8 @@ public final class Nemesis {
       case VOLATILE_EVICTION, ALLKEYS_EVICTION, OUT_OF_MEMORY -> memory.strike(fault, chance);
       case MAXMEMORY, ARCHIVE, SEARCH, UPGRADE, USERS, MESSAGES -> {} // See WorldClients.
       case TIERING -> {} // See SimTiering.
+      case BAD_LINK -> network.shapes().strike(fault, mostlyTarget(chance), any(chance), chance);
+      case OUTAGES -> {} // See AvailabilityCheck.
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);
     }

@@ -78,8 +78,8 @@ public record Plan(
   private static final long MILLI = 1_000_000;
 
   /** The zone of each machine, the spares' too; one for all, or three. */
-  private static List<String> zones(SimRandom chance, int machines) {
-    boolean several = chance.chance(0.5);
+  private static List<String> zones(SimRandom chance, int machines, boolean alwaysSeveral) {
+    boolean several = chance.chance(0.5) || alwaysSeveral;
     List<String> zones = new ArrayList<>();
     for (int i = 0; i < machines; i++) {
       zones.add(several ? "zone" + i % 3 : "");
@@ -109,7 +109,8 @@ public record Plan(
     // A query that fails is a finding only if its deadline outlasts an election.
     boolean judgesQueries =
         settings.faults().contains(FaultKind.SEARCH) && chance.stream("queries").chance(0.75);
-    return faultless || judgesQueries || isPlacementOnly(settings.faults())
+    boolean judgesPauses = settings.faults().contains(FaultKind.OUTAGES);
+    return faultless || judgesQueries || judgesPauses || isPlacementOnly(settings.faults())
         ? router
         : router.with(RouterConfig.DEADLINE, deadline);
   }
@@ -184,8 +185,11 @@ public record Plan(
   }
 
   private static long safety(Settings settings, SimRandom chance) {
-    return settings.safetyNanos() > 0
-        ? settings.safetyNanos()
+    if (settings.safetyNanos() > 0) {
+      return settings.safetyNanos();
+    }
+    return settings.faults().contains(FaultKind.OUTAGES)
+        ? OutagePlans.SAFETY_NANOS
         : chance.magnitude(5_000, 60_000) * MILLI;
   }
 
@@ -286,7 +290,8 @@ public record Plan(
     SimRandom chance = new SimRandom(seed).stream("plan");
     int nodes = settings.nodes();
     SimRandom places = chance.stream("places");
-    List<String> zones = zones(places, nodes + SPARES);
+    boolean hasOutages = settings.faults().contains(FaultKind.OUTAGES);
+    List<String> zones = zones(places, nodes + SPARES, hasOutages);
     List<NodeAddress> addresses = new ArrayList<>();
     for (int id = 1; id <= nodes; id++) {
       addresses.add(address(id, zones));
@@ -304,6 +309,12 @@ public record Plan(
     boolean lostAreWiped = chance.chance(0.7);
     List<Fault> faults =
         AutoShards.faults(faults(settings, chance.stream("faults"), safety), settings, safety);
+    node = withPlacement(withSessions(node, settings, chance), places);
+    node = AutoShards.config(node, settings, places);
+    if (hasOutages) {
+      node = OutagePlans.config(node);
+      faults = OutagePlans.faults(faults, safety, chance.stream("outages"));
+    }
     return new Plan(
         seed,
         nodes,
@@ -317,8 +328,7 @@ public record Plan(
         latency,
         syncNanos,
         thinkNanos,
-        AutoShards.config(
-            withPlacement(withSessions(node, settings, chance), places), settings, places),
+        node,
         router,
         lostAreWiped,
         zones,

@@ -65,6 +65,10 @@ public final class SimConnection {
     private final ArrayDeque<Packet> early = new ArrayDeque<>();
 
     private long stalledBytes;
+
+    /** Until when the link's rate is used up by what this end has sent. */
+    long sendsUntil;
+
     long givesUpAt = Long.MAX_VALUE;
     long cloggedUntil;
 
@@ -117,7 +121,7 @@ public final class SimConnection {
     }
 
     long waitingBytes() {
-      return stalledBytes;
+      return stalledBytes + network.unsentBytes(this);
     }
 
     @Override

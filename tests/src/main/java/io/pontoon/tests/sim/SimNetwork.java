@@ -7,6 +7,8 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.LinkShape;
 import io.pontoon.tests.sim.base.NetworkQuality;
 import io.pontoon.tests.sim.base.SimRandom;
 import java.io.IOException;
@@ -28,6 +30,9 @@ public final class SimNetwork {
   private static final long CONNECT_TIMEOUT = 1_000 * MILLI;
   private static final long SAID_AGAIN_FIRST = 200 * MILLI;
 
+  /** When Linux breaks a connection whose data is not acknowledged, as the product sets it. */
+  private static final long GIVES_UP = 2_000 * MILLI;
+
   private final SimWorld world;
   private final SimRandom chance;
   private final SimRandom gossip;
@@ -36,6 +41,7 @@ public final class SimNetwork {
   /** How many cuts lie between two processes, one way. */
   private final int[] cuts;
 
+  private final LinkShapes shapes;
   private final long latency;
   private final NetworkQuality networkQuality = new NetworkQuality();
   private long frames;
@@ -51,7 +57,12 @@ public final class SimNetwork {
     this.gossip = world.chance().stream("gossip");
     this.processes = processes;
     this.cuts = new int[processes * processes];
+    this.shapes = new LinkShapes(world, processes);
     this.latency = latency;
+  }
+
+  public LinkShapes shapes() {
+    return shapes;
   }
 
   NetworkQuality networkQuality() {
@@ -102,7 +113,7 @@ public final class SimNetwork {
     };
   }
 
-  boolean isCut(SimProcess from, SimProcess to) {
+  public boolean isCut(SimProcess from, SimProcess to) {
     return cuts[from.index() * processes + to.index()] > 0;
   }
 
@@ -112,11 +123,30 @@ public final class SimNetwork {
     }
   }
 
+  /** Cuts one direction for a while, or until the network is healed. */
+  public void cutFor(SimProcess from, SimProcess to, long nanos) {
+    if (nanos > 0) {
+      cut(from, to);
+      world.after(
+          nanos,
+          () -> {
+            if (isCut(from, to)) {
+              join(from, to);
+            }
+          });
+    }
+  }
+
   /** What the cut held up leaves after a while: the machines try again now and then only. */
   void join(SimProcess from, SimProcess to) {
     if (from == to || --cuts[from.index() * processes + to.index()] > 0) {
       return;
     }
+    retrySoon(from, to);
+  }
+
+  /** Lets the blocked connections in this direction try again, as TCP does now and then. */
+  void retrySoon(SimProcess from, SimProcess to) {
     if (from.isUp()) {
       for (SimConnection.End end : List.copyOf(from.processRun().ends())) {
         if (end.other().processRun.process() == to && !end.stalled.isEmpty()) {
@@ -129,6 +159,7 @@ public final class SimNetwork {
   /** Nothing is cut any more, and the weather is fair. */
   public void heal() {
     networkQuality.clear();
+    shapes.heal();
     for (SimProcess from : world.processes()) {
       for (SimProcess to : world.processes()) {
         if (isCut(from, to)) {
@@ -140,12 +171,42 @@ public final class SimNetwork {
   }
 
   private void sayAgain(SimConnection.End end) {
-    if (!isCut(end.processRun.process(), end.other().processRun.process())) {
-      end.givesUpAt = Long.MAX_VALUE;
-      for (SimConnection.Packet p = end.unstall(); p != null; p = end.unstall()) {
-        travel(end, p, false);
-      }
+    if (isCut(end.processRun.process(), end.other().processRun.process())) {
+      return;
     }
+    while (!end.stalled.isEmpty() && !isTooLarge(end, end.stalled.peek())) {
+      travel(end, end.unstall(), false);
+    }
+    if (end.stalled.isEmpty()) {
+      end.givesUpAt = Long.MAX_VALUE;
+    }
+  }
+
+  private LinkShape shape(SimConnection.End from) {
+    return shapes.of(from.processRun.process(), from.other().processRun.process());
+  }
+
+  private boolean isTooLarge(SimConnection.End from, SimConnection.Packet packet) {
+    return packet.length() > shape(from).largestPacket();
+  }
+
+  /** The time that the link's shape adds: its delay, the bytes ahead, and TCP's retransmissions. */
+  private long shaped(SimConnection.End from, SimConnection.Packet packet) {
+    LinkShape shape = shape(from);
+    from.sendsUntil = Math.max(from.sendsUntil, world.now()) + shape.nanosFor(packet.length());
+    long nanos = from.sendsUntil - world.now() + shape.delay();
+    for (long timeout = SAID_AGAIN_FIRST;
+        shape.loss() > 0 && timeout <= GIVES_UP && chance.chance(shape.loss());
+        timeout *= 2) {
+      nanos += timeout;
+    }
+    return nanos;
+  }
+
+  /** The bytes that wait at this end because its link is narrow. */
+  long unsentBytes(SimConnection.End end) {
+    long nanos = end.sendsUntil - world.now();
+    return nanos <= 0 ? 0 : (long) (nanos / 1e9 * shape(end).bytesPerSecond());
   }
 
   private long delay() {
@@ -169,7 +230,7 @@ public final class SimNetwork {
       return;
     }
     world.after(
-        delay(),
+        delay() + shapes.of(from, to).delay(),
         () -> {
           ProcessRun server = to.processRun();
           Listening listening = server == null ? null : server.listening();
@@ -211,7 +272,7 @@ public final class SimNetwork {
       leaveAsGossip(from, packet, isCut(here, there) || !from.stalled.isEmpty());
       return;
     }
-    if (isCut(here, there) || !from.stalled.isEmpty()) {
+    if (isCut(here, there) || !from.stalled.isEmpty() || isTooLarge(from, packet)) {
       stall(from, packet);
       return;
     }
@@ -232,12 +293,13 @@ public final class SimNetwork {
    */
   private void leaveAsGossip(SimConnection.End from, SimConnection.Packet packet, boolean held) {
     if (!held && !gossip.chance(networkQuality.lost)) {
-      world.after(latency + gossip.around(latency / 2), () -> from.other().arrive(packet));
+      long nanos = latency + gossip.around(latency / 2) + shape(from).delay();
+      world.after(nanos, () -> from.other().arrive(packet));
     }
   }
 
   private void travel(SimConnection.End from, SimConnection.Packet packet, boolean anyOrder) {
-    long arrival = world.now() + delay();
+    long arrival = world.now() + delay() + shaped(from, packet);
     if (packet.kind() == Frame.ARCHIVE_REQUEST && chance.chance(0.3)) {
       arrival += chance.between(0, 20) * MILLI; // The holds of a cut must begin at different times.
     }
@@ -309,7 +371,8 @@ public final class SimNetwork {
     if (from.givesUpAt != Long.MAX_VALUE) {
       return;
     }
-    long gives = world.now() + chance.magnitude(300 * MILLI, 20_000 * MILLI);
+    long drawn = chance.magnitude(300 * MILLI, 20_000 * MILLI);
+    long gives = world.now() + (world.plan().has(FaultKind.OUTAGES) ? GIVES_UP : drawn);
     from.givesUpAt = gives;
     world.at(
         gives,

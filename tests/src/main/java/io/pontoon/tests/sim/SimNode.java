@@ -16,6 +16,7 @@ import io.pontoon.node.server.NodePorts;
 import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.server.thread.WalDriver;
 import io.pontoon.node.wal.Wal;
+import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
 import java.io.IOException;
@@ -342,8 +343,11 @@ public final class SimNode extends SimProcess {
       disk.lock();
       // A scenario has no faults in its plan, and sets what it needs itself.
       boolean isScenario = world.plan().faults().isEmpty();
+      // The bounds on pauses hold for the default timers.
+      boolean keepsSettings = isScenario || world.plan().has(FaultKind.OUTAGES);
       told =
-          tiering.draw(isScenario ? configNow() : SeparateSettings.draw(configNow(), settingDraws));
+          tiering.draw(
+              keepsSettings ? configNow() : SeparateSettings.draw(configNow(), settingDraws));
       NodeCore opened = new NodeCore(told, ports, tiering::lower);
       core = opened;
       tiering.started();

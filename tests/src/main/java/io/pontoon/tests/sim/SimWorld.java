@@ -7,6 +7,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.tests.sim.base.Bursts;
 import io.pontoon.tests.sim.base.Disruptions;
 import io.pontoon.tests.sim.base.EventQueue;
+import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
@@ -88,6 +89,9 @@ public final class SimWorld {
     processes.addAll(machines());
     processes.addAll(routers);
     this.nemesis = new Nemesis(this);
+    if (plan.has(FaultKind.BAD_LINK) || plan.has(FaultKind.OUTAGES)) {
+      network.shapes().draw(chance.stream("links"));
+    }
   }
 
   public Plan plan() {

@@ -75,7 +75,13 @@ public abstract class Scenario {
 
   /** Creates the plan's world and starts its nodes and routers. */
   final void boot(Plan plan) {
+    boot(plan, () -> {});
+  }
+
+  /** The same, with something to do before the processes start. */
+  final void boot(Plan plan, Runnable prepare) {
     world = new SimWorld(plan, new Trace(false));
+    prepare.run();
     workload = new WorldClients(world).workload();
     chance = world.chance().stream("rounds");
     world.nodes().forEach(SimNode::start);

@@ -75,6 +75,7 @@ class VariantsTest {
   private static final String SEARCH = "Search, and documents in transactions";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
   private static final String NODES = "The life of a node, in scenarios";
+  private static final String LINKS = "Availability when a zone or a link fails";
   private static final String TIERING = "Cold values on disk";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
 
@@ -100,6 +101,7 @@ class VariantsTest {
           SEARCH,
           SCENARIOS,
           NODES,
+          LINKS,
           TIERING);
 
   private static final SortedMap<String, List<Hunt.Result>> RESULTS =
@@ -136,6 +138,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofSlotsOnTheirWayAreCaught() {
     return hunts(SLOTS, ClusterVariants.SIMULATION, SlotVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofLinksAreCaught() {
+    return hunts(LINKS, ClusterVariants.SIMULATION, LinkVariants.ALL);
   }
 
   @TestFactory

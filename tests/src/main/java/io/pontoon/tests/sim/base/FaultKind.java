@@ -105,6 +105,11 @@ public enum FaultKind {
   /** One lane or router loop stands still, also in the middle of a tick; the others go on. */
   LANE_STALL,
   /**
+   * All links get a delay and a rate by their zones. For a while, some directions of a link or of a
+   * host are slow, narrow, lossy, or drop large packets.
+   */
+  BAD_LINK,
+  /**
    * The controller splits and merges groups and balances load by itself, at thresholds that a small
    * world reaches. It moves thousands of slots, so it is asked for by name.
    */
@@ -129,6 +134,11 @@ public enum FaultKind {
   USERS,
   /** Clients subscribe to channels, shard channels and keyspace events, and track keys. */
   MESSAGES,
+  /**
+   * One zone, host or link after the other fails for twenty seconds, in a cluster with the default
+   * timers. Every router that could be served must be, so no other fault may disrupt the world.
+   */
+  OUTAGES,
   /** At each start, a node has tiering off, or limits at which a small world's values go cold. */
   TIERING,
   /** Bits flip in a node's cold files. Needs {@link #TIERING}. */

@@ -34,6 +34,10 @@ public record Settings(
     Spread spread,
     int workers,
     ConnectionOrder pipelines) {
+  /** The kinds that a world with {@link FaultKind#OUTAGES} may have. */
+  public static final Set<FaultKind> OUTAGES_ALLOW =
+      Collections.unmodifiableSet(FaultKind.parse("outages,packed-leaders,users,messages,tiering"));
+
   /** Five nodes, two routers, a dozen clients, four groups; short worlds. */
   public static final Settings STANDARD = new Settings(5, 2, 12, 4, 0, FaultKind.borne());
 
@@ -54,6 +58,10 @@ public record Settings(
     if (!faults.contains(FaultKind.TIERING)
         && !Collections.disjoint(faults, FaultKind.ofColdFiles())) {
       throw new IllegalArgumentException("only nodes with tiering have cold files; add tiering");
+    }
+    if (faults.contains(FaultKind.OUTAGES) && (nodes < 3 || !OUTAGES_ALLOW.containsAll(faults))) {
+      throw new IllegalArgumentException(
+          "outages needs three nodes, and allows only " + FaultKind.words(OUTAGES_ALLOW));
     }
     boolean needsEveryKey =
         spread != Spread.NONE

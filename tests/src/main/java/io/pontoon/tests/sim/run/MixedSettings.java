@@ -21,6 +21,9 @@ public final class MixedSettings {
           Spread.SCRIPTS,
           Spread.SCRIPTS);
 
+  /** The share of worlds that check availability, if their duration is not given. */
+  private static final double OUTAGES_SHARE = 0.12;
+
   private MixedSettings() {}
 
   /**
@@ -39,6 +42,10 @@ public final class MixedSettings {
       faults.add(FaultKind.PACKED_LEADERS);
     }
     addTiering(faults, new SimRandom(seed).stream("tiering"));
+    if (safetyNanos == 0 && new SimRandom(seed).stream("outages").chance(OUTAGES_SHARE)) {
+      faults.retainAll(Settings.OUTAGES_ALLOW);
+      faults.add(FaultKind.OUTAGES);
+    }
     boolean keepsKeys = !faults.contains(FaultKind.ALLKEYS_EVICTION);
     return new Settings(
         isDefaultCluster ? 3 : random.pick(List.of(3, 4, 5, 5)),

@@ -11,6 +11,7 @@ import io.pontoon.tests.sim.TierAudit;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.link.AvailabilityCheck;
 import io.pontoon.tests.sim.oracle.CommandCounts;
 import io.pontoon.tests.sim.oracle.CommandWork;
 import io.pontoon.tests.sim.search.EpisodeWork;
@@ -174,6 +175,7 @@ public final class WorldClients {
       world.after(500 * MILLI, episodes::start);
     }
     world.nemesis().begin(plan.faults());
+    new AvailabilityCheck(world).start();
     if (archive == null) {
       world.until(plan.safetyNanos());
     } else {

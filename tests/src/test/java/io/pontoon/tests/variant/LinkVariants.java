@@ -1,0 +1,64 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/** Clusters that stay safe, but stop serving when a zone or a link fails. */
+final class LinkVariants {
+  private static final String FAULTS = "outages,packed-leaders";
+  private static final int SECONDS = 58;
+  private static final String PROBE = "common/src/main/java/io/pontoon/common/probe/";
+  private static final String NODE = "node/src/main/java/io/pontoon/node/";
+
+  static final List<Variant> ALL =
+      List.of(
+          Variant.of(
+                  "founders keep the zones of the first map",
+                  NODE + "controller/StatedZones.java",
+                  "return mayChange ? changes : List.of();",
+                  "return List.of();",
+                  150,
+                  "not served: ZONE_LOST")
+              .under("outages", SECONDS),
+          Variant.of(
+                  "a leader ignores the routers that cannot use it",
+                  PROBE + "LinkView.java",
+                  "of.firstCut = of.cut++ == 0 ? report.id() : Math.min(of.firstCut, report.id());",
+                  "",
+                  40,
+                  "not served")
+              .under(FAULTS, SECONDS),
+          Variant.of(
+                  "a router that is cut off stays ready",
+                  "router/src/main/java/io/pontoon/router/Readiness.java",
+                  "return own.stranded()",
+                  "return false",
+                  50,
+                  "wrong readiness")
+              .under(FAULTS, SECONDS),
+          Variant.of(
+                  "all probes are small",
+                  PROBE + "ProbedLink.java",
+                  "large ? PADDING_BYTES : 0",
+                  "0",
+                  50,
+                  "not served: .*DROPS_LARGE")
+              .under(FAULTS, SECONDS),
+          Variant.of(
+                  "slow links do not make a leader unfit",
+                  PROBE + "Reach.java",
+                  "return majorityMicros != UNKNOWN\n",
+                  "return false\n",
+                  30,
+                  "an unfit leader: .*SLOW")
+              .under(FAULTS, SECONDS),
+          Variant.of(
+                  "leadership returns as soon after each failure as after the first",
+                  PROBE + "GrowingWait.java",
+                  "wait = Math.min(max, 2 * wait);",
+                  "",
+                  50,
+                  "an unfit leader: HOST_FLAPS")
+              .under(FAULTS, SECONDS));
+
+  private LinkVariants() {}
+}

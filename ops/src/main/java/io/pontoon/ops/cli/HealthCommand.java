@@ -1,12 +1,17 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.client.HealthReport;
 import io.pontoon.ops.client.Probe;
 import io.pontoon.ops.client.Replication;
 import io.pontoon.ops.client.RouterClient;
+import io.pontoon.ops.kubernetes.PodCensus;
 import io.pontoon.ops.local.ProcessWait;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +40,16 @@ final class HealthCommand implements Callable<Integer> {
       paramLabel = "SERVER",
       description = AccessOptions.SERVER + " One key is written there and deleted.")
   private String router;
+
+  // The chart uses the variable, which an older image ignores.
+  @Option(
+      names = "--pods",
+      paramLabel = "HOST",
+      defaultValue = "${env:KUBERNETES_NODES_SERVICE}",
+      description =
+          "Also fail unless the members are exactly the pods of this headless Service (default:"
+              + " KUBERNETES_NODES_SERVICE).")
+  private String pods;
 
   @Mixin private AccessOptions access;
 
@@ -67,6 +82,9 @@ final class HealthCommand implements Callable<Integer> {
       throw new StartupException("a key that was written could not be read back");
     }
     told(client, "DEL", key);
+    if (pods != null) {
+      compareWithPods(client);
+    }
     if (!await(client, () -> Replication.read(client.ask("INFO", "raft").lines()).isWhole())) {
       throw new StartupException("not every group has all its replicas; see NODES and INFO raft");
     }
@@ -78,6 +96,36 @@ final class HealthCommand implements Callable<Integer> {
     return verdict.problems().isEmpty()
         ? "ok: it accepts writes, serves reads, and every group has all its replicas"
         : verdict.text();
+  }
+
+  private void compareWithPods(RouterClient client) throws StartupException {
+    if (client.ask("NODES").isRefusal()) {
+      spec.commandLine().getErr().println("pods were not compared: this user may not call NODES");
+      return;
+    }
+    AtomicReference<List<String>> differences = new AtomicReference<>();
+    if (!await(
+        client,
+        () -> {
+          RouterClient.Told nodes = client.ask("NODES");
+          differences.set(
+              nodes.done() ? PodCensus.differences(pods, hosts(nodes.lines())) : nodes.lines());
+          return nodes.done() && differences.get().isEmpty();
+        })) {
+      throw new StartupException(String.join("; ", differences.get()));
+    }
+  }
+
+  /** The host of each node in a reply to NODES. */
+  private static Map<String, String> hosts(List<String> lines) {
+    Map<String, String> hosts = new TreeMap<>();
+    for (String line : lines) {
+      String[] cells = line.strip().split(" +", 3);
+      if (cells[0].matches("node[0-9]+")) {
+        hosts.put(cells[0], HostPort.parse(cells[1]).host());
+      }
+    }
+    return hosts;
   }
 
   private static HealthReport verdict(RouterClient client) {

@@ -2,29 +2,17 @@ package io.pontoon.ops.kubernetes;
 
 import io.pontoon.common.config.StartupException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.snakeyaml.engine.v2.api.Load;
@@ -38,11 +26,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 public final class Pod {
   private static final Logger log = LoggerFactory.getLogger(Pod.class);
 
-  /** Where Kubernetes puts what a pod may show the API, when it may. */
-  private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-
   private static final Pattern NAME = Pattern.compile("(.+)-([0-9]{1,5})");
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
   /**
@@ -57,8 +41,7 @@ public final class Pod {
 
   private final String set;
   private final int ordinal;
-  private final Path account;
-  private final URI api;
+  private final ApiServer api;
   private final Consumer<Duration> pause;
 
   /**
@@ -67,7 +50,7 @@ public final class Pod {
    * @throws StartupException when the name is no StatefulSet's
    */
   public static Pod of(String host, Map<String, String> environment) throws StartupException {
-    return of(host, environment, ACCOUNT);
+    return of(host, environment, ApiServer.ACCOUNT);
   }
 
   static Pod of(String host, Map<String, String> environment, Path account)
@@ -79,13 +62,11 @@ public final class Pod {
               + host
               + "' is not that of a StatefulSet's pod, which ends with a number");
     }
-    String api = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc");
-    String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT_HTTPS", "443");
     return new Pod(
         name.group(1),
         Integer.parseInt(name.group(2)),
         account,
-        URI.create("https://" + (api.contains(":") ? "[" + api + "]" : api) + ":" + port),
+        ApiServer.address(environment),
         time -> LockSupport.parkNanos(time.toNanos()));
   }
 
@@ -93,8 +74,7 @@ public final class Pod {
     this.pause = pause;
     this.set = set;
     this.ordinal = ordinal;
-    this.account = account;
-    this.api = api;
+    this.api = new ApiServer(account, api);
   }
 
   /** Its number within the set, from 0. */
@@ -107,7 +87,7 @@ public final class Pod {
    * not tell.
    */
   public OptionalInt wanted() {
-    if (!Files.isReadable(account.resolve("token"))) {
+    if (!api.hasToken()) {
       return OptionalInt.empty();
     }
     for (int tries = 1; ; tries++) {
@@ -133,7 +113,7 @@ public final class Pod {
    * @param counted whether this pod reports itself as ready
    */
   public boolean blocksRepair(boolean counted) {
-    if (!Files.isReadable(account.resolve("token"))) {
+    if (!api.hasToken()) {
       return false;
     }
     try {
@@ -189,19 +169,9 @@ public final class Pod {
     throw new IOException("status " + status);
   }
 
-  /** The time limit covers the body too, which that of a request does not. */
   private HttpResponse<String> send()
       throws IOException, GeneralSecurityException, InterruptedException {
-    HttpClient client = HttpClient.newBuilder().sslContext(trusting()).build();
-    try {
-      return client
-          .sendAsync(request(), HttpResponse.BodyHandlers.ofString())
-          .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException failed) {
-      throw new IOException(failed);
-    } finally {
-      client.shutdownNow();
-    }
+    return api.get("/apis/apps/v1/namespaces/" + api.namespace() + "/statefulsets/" + set);
   }
 
   /** A proxy, or an API server that is still starting, answers 404 without naming the object. */
@@ -210,33 +180,6 @@ public final class Pod {
         && "NotFound".equals(status.get("reason"))
         && status.get("details") instanceof Map<?, ?> details
         && set.equals(details.get("name"));
-  }
-
-  private HttpRequest request() throws IOException {
-    String namespace = Files.readString(account.resolve("namespace")).strip();
-    String path = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + set;
-    return HttpRequest.newBuilder(api.resolve(path))
-        .header("Authorization", "Bearer " + Files.readString(account.resolve("token")).strip())
-        .header("Accept", "application/json")
-        .build();
-  }
-
-  /** The cluster's own authority and no other. */
-  private SSLContext trusting() throws IOException, GeneralSecurityException {
-    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-    trusted.load(null, null);
-    try (InputStream file = Files.newInputStream(account.resolve("ca.crt"))) {
-      int count = 0;
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-        trusted.setCertificateEntry("ca" + count++, one);
-      }
-    }
-    TrustManagerFactory managers =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    managers.init(trusted);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, managers.getTrustManagers(), null);
-    return context;
   }
 
   /** JSON is YAML. */

@@ -112,8 +112,13 @@ final class NodeDeparture {
     if (wanted.isPresent() && wanted.getAsInt() == 0) {
       return; // all of them stop: there is nobody to wait for
     }
-    if (wanted.isPresent() && pod.ordinal() >= wanted.getAsInt() && leave()) {
-      return;
+    if (wanted.isPresent() && pod.ordinal() >= wanted.getAsInt()) {
+      ScaleDown scaleDown = new ScaleDown(wanted.getAsInt(), node::map);
+      if (scaleDown.removes(id()) && leave()) {
+        return;
+      }
+      log.info("node {} stays a member, and stops when the surplus nodes have left", id());
+      scaleDown.awaitOthers(id(), NodeDeparture::pause);
     }
     int most = config.get(NodeConfig.STOP_WAIT);
     boolean told = false;

@@ -7,6 +7,7 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.Schema;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.tls.Tls;
+import io.pontoon.ops.kubernetes.MachineZone;
 import io.pontoon.ops.kubernetes.Pod;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -28,10 +29,15 @@ public enum Serving {
         pod = Pod.of(environment.getOrDefault("HOSTNAME", ""), environment);
         flags.put(NodeConfig.NODE_ID.name(), Integer.toString(pod.ordinal() + 1));
       }
-      NodeConfig given = NodeConfig.read(file, environment, flags);
+      NodeConfig given =
+          NodeConfig.read(
+              file, MachineZone.addTo(environment, NodeConfig.NODE_ZONE.environment()), flags);
       Logging.configure(
           given.get(LogConfig.LEVEL), given.get(LogConfig.RAFT_LEVEL), given.get(LogConfig.FILE));
-      NodeConfig config = MemoryFit.fit(given, MemoryFit.localNodes(environment));
+      NodeConfig config =
+          MemoryFit.fit(
+              pod == null ? given : FounderSeeds.complete(given, pod::wanted),
+              MemoryFit.localNodes(environment));
       Tls tls = Tls.open(config.tls()).watch();
       Components.checkPorts(config);
       NodeDeparture.wipeIfLeft(config.get(NodeConfig.DATA_DIR));
@@ -56,7 +62,9 @@ public enum Serving {
     Started start(
         Path file, Map<String, String> environment, Map<String, String> flags, Shutdown shutdown)
         throws StartupException {
-      RouterConfig config = RouterConfig.read(file, environment, flags);
+      RouterConfig config =
+          RouterConfig.read(
+              file, MachineZone.addTo(environment, RouterConfig.ZONE.environment()), flags);
       Components.checkPorts(config);
       Logging.configure(
           config.get(LogConfig.LEVEL),

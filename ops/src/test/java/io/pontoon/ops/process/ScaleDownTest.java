@@ -1,0 +1,57 @@
+package io.pontoon.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.NodeInfo;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ScaleDownTest {
+  private ClusterMap map = cluster(5, 3);
+  private int waited;
+
+  private static ClusterMap cluster(int nodes, int replicas) {
+    List<NodeInfo> all =
+        IntStream.rangeClosed(1, nodes).mapToObj(id -> new NodeInfo(id, "h" + id, 1, "")).toList();
+    return Bootstrap.map("test", all, 10, replicas, 16, ClusterVersion.CURRENT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3, 4", "2, 3, 4", "4, 3, 5", "1, 1, 2", "3, 5, 6"})
+  void theLowestNodesRemainMembers(int pods, int replicas, int firstToLeave) {
+    ScaleDown scaleDown = new ScaleDown(pods, () -> cluster(7, replicas));
+    for (int node = 1; node <= 7; node++) {
+      assertEquals(node >= firstToLeave, scaleDown.removes(node), "node " + node);
+    }
+  }
+
+  @Test
+  void aRemainingMemberWaitsAsLongAsOthersMoveTheirData() {
+    int needed = 10 * ScaleDown.IDLE_MILLIS;
+    List<NodeInfo> leaving =
+        map.nodes().stream()
+            .map(node -> node.id() > 3 ? node.with(NodeInfo.State.LEAVING) : node)
+            .toList();
+    map = map.next(leaving, map.groups());
+    new ScaleDown(1, () -> map)
+        .awaitOthers(
+            2,
+            millis -> {
+              waited += millis;
+              map = waited < needed ? map : cluster(3, 3);
+            });
+    assertEquals(needed, waited);
+  }
+
+  @Test
+  void itStopsWaitingForNodesThatNeverAskToLeave() {
+    new ScaleDown(1, () -> map).awaitOthers(2, millis -> waited += millis);
+    assertEquals(ScaleDown.IDLE_MILLIS, waited);
+  }
+}

@@ -12,4 +12,4 @@ annotations:
   artifacthub.io/images: |
     - {name: pontoon, image: "pontoon:0.8.0"}
   artifacthub.io/changes: |
-    - {kind: added, description: A peer secret and the Sentinel port}
+    - {kind: added, description: "Values for production, zones before Kubernetes 1.35, and the same options for every pod"}

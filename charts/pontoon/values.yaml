@@ -19,6 +19,15 @@ commonAnnotations: {}
 clusterDomain: cluster.local
 extraManifests: []
 
+# Removes runAsUser, runAsGroup and fsGroup from every pod, because OpenShift chooses them.
+openShift: false
+
+zones:
+  # Lets nodes and routers read their machine's zone, with a ClusterRole that can get nodes. Needed before Kubernetes 1.35.
+  readNodes: false
+  # Leaves a node's pod pending rather than spread the nodes unevenly over the zones.
+  required: false
+
 # Settings of nodes and routers by name, for example {wal.fsync: everysec}. A change restarts the pods one at a time.
 # {tiering.data-max: 7Gi} keeps idle values on disk: see "Memory" in the README for the memory limit and volume that it needs.
 config: {}
@@ -30,7 +39,7 @@ options: {}
 nodes:
   # A removed node first moves its data to the others. While this value is unchanged, an upgrade keeps the running number.
   replicas: 3
-  # How many nodes create the cluster at its first start; 1 for a trial. Do not change it afterwards.
+  # How many nodes create the cluster at its first start; 1 for a trial, which can grow later. Do not change it afterwards.
   founders: 3
   persistence:
     enabled: true
@@ -42,6 +51,8 @@ nodes:
   persistentVolumeClaimRetentionPolicy: # from Kubernetes 1.27 on
     whenDeleted: Retain
     whenScaled: Retain
+  # The values from resources to securityContext, and terminationGracePeriodSeconds and jvmOptions, are the pod options. Every pod takes
+  # them: under routers, backup, restore, archive, archive.verify, mirror, mirror.standby and test too.
   # Empty: {requests: {cpu: 200m, memory: 1Gi}, limits: {memory: 1Gi}}. The memory limit, at least 512Mi, bounds the data: see the README.
   resources: {}
   podAnnotations: {}
@@ -158,7 +169,7 @@ backup:
   keep: 7
   existingClaim: ""
   activeDeadlineSeconds: 21600 # a hung backup must not block the next
-  resources: {}
+  resources: {} # empty: small requests, and the limits of routers
   nodeSelector: {}
   tolerations: []
   extraInitContainers: []
@@ -174,6 +185,7 @@ archive:
   # For the archiver. Empty: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}. Verifying and restoring get nodes.resources.
   resources: {}
   verifySchedule: "0 5 * * 0" # empty: no CronJob
+  verify: {} # pod options that differ from the archiver's
   nodeSelector: {}
   tolerations: []
   extraEnv: []
@@ -199,7 +211,7 @@ mirror:
   # Replaces this release's keys with the mirror's, and keeps them current. The Secret has the user's password under the key "password".
   standby: {enabled: false, user: standby, passwordSecret: "", resources: {}}
 
-# A Job that restores into an empty cluster, if file, timeline, at or beforeFlush is set.
+# A Job that restores into an empty cluster, if file, timeline, at or beforeFlush is set. It inherits the pod options of backup or archive.
 restore:
   file: "" # a dump in backup.existingClaim: its name, or "latest"
   timeline: "" # a timeline of archive.url; needed if it has several
@@ -208,6 +220,9 @@ restore:
   acceptLoss: false
   shiftTtls: false
   scratchSize: "" # local disk for the base, the log and the dump, also when verifying; empty: nothing is reserved
+
+# The pod options of "helm test".
+test: {}
 
 # The secret that nodes and routers prove to each other. "helm install" generates one, and upgrades keep it. "helm template" generates
 # none, so name your own there.

@@ -1,68 +1,70 @@
 {{/*
-The pod template of the archiver, a verification or a restore from the archive. Takes root, component, args, and "replays" if it
-replays logs, which needs a node's memory and scratch space. With "connects", the routers' address and the login follow the arguments.
-The mirror's pods also give "options" in the place of the archive's values, "container" (more fields, as YAML) and "claim" (for /data).
-Values may be missing: "helm upgrade --reuse-values" does not add the defaults of a newer chart.
+The pod template of a tool that opens an archive. Takes root, component, archive (its values), options and container. With "connects",
+the routers' address and the login follow the arguments. Optional are restartPolicy, and env, mounts, volumes and data as for "pontoon.pod".
 */}}
 {{- define "pontoon.archivePod" -}}
 {{- $ := .root }}
-{{- $o := .options | default $.Values.archive | default dict }}
-{{- $access := .connects | ternary (include "pontoon.access" $ | fromJson) (dict "args" list "mounts" list "volumes" list) }}
-{{- $env := list }}
-{{- with $o.url }}
-{{- $env = list (dict "name" "PONTOON_ARCHIVE_URL" "value" (replace "$" "$$" .)) }}
+{{- $archive := .archive }}
+{{- $pod := dict "env" list "envFrom" list "mounts" list "volumes" list }}
+{{- $container := deepCopy .container }}
+{{- if .connects }}
+{{- $pod = include "pontoon.access" $ | fromJson }}
+{{- $_ := set $container "args" (concat $container.args (list "--server" (include "pontoon.address" $)) $pod.args) }}
 {{- end }}
-{{- range $name, $value := $o.config }}
+{{- $env := concat $pod.env (.env | default list) }}
+{{- $mounts := concat $pod.mounts (.mounts | default list) }}
+{{- $volumes := concat $pod.volumes (.volumes | default list) }}
+{{- with $archive.url }}
+{{- $env = append $env (dict "name" "PONTOON_ARCHIVE_URL" "value" (replace "$" "$$" .)) }}
+{{- end }}
+{{- range $name, $value := $archive.config }}
 {{- $variable := printf "PONTOON_ARCHIVE_%s" (trimPrefix "archive." $name | upper | replace "-" "_") }}
 {{- $env = append $env (dict "name" $variable "value" (include "pontoon.text" $value | replace "$" "$$")) }}
 {{- end }}
-{{- $mounts := concat (list (dict "name" "data" "mountPath" "/data")) $access.mounts ($o.extraVolumeMounts | default list) }}
-{{- $volumes := concat $access.volumes ($o.extraVolumes | default list) }}
-{{- with $o.keySecret }}
+{{- with $archive.keySecret }}
 {{- $env = append $env (dict "name" "PONTOON_ARCHIVE_KEY_FILE" "value" "/etc/pontoon/archive-key") }}
 {{- $mounts = append $mounts (dict "name" "archive-key" "mountPath" "/etc/pontoon/archive-key" "readOnly" true) }}
 {{- $volumes = append $volumes (dict "name" "archive-key" "secret" (dict "secretName" .)) }}
 {{- end }}
-{{- $resources := $o.resources | default (fromYaml "{requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}") }}
+{{- with $archive.credentialsSecret }}
+{{- $_ := set $pod "envFrom" (append $pod.envFrom (dict "secretRef" (dict "name" .))) }}
+{{- end }}
+{{- $spec := dict "restartPolicy" (.restartPolicy | default "Always") "serviceAccountName" $archive.serviceAccount }}
+{{- $own := dict "container" $container "env" $env "envFrom" $pod.envFrom "mounts" $mounts "volumes" $volumes "spec" $spec }}
+{{- include "pontoon.pod" (merge $own (pick . "root" "component" "options" "data")) }}
+{{- end }}
+
+{{/* The pod template of the archiver. Takes root, component. */}}
+{{- define "pontoon.archiverPod" -}}
+{{- $archive := .root.Values.archive }}
+{{- $defaults := fromYaml "resources: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}" }}
+{{- $options := include "pontoon.podOptions" (dict "base" .root.Values.nodes "layers" (list $defaults $archive)) | fromJson }}
+{{- $pod := dict "archive" $archive "options" $options "connects" true "container" (dict "args" (list "archive" "run")) }}
+{{- $_ := set $pod "data" (include "pontoon.optionalData" (list (omit $archive "url" "verify")) | fromJson) }}
+{{- include "pontoon.archivePod" (merge $pod .) }}
+{{- end }}
+
+{{/*
+The pod template of a verification or a restore from the archive. They replay logs, which needs a node's memory and scratch space.
+Takes root, component, args, own (its options), and optionally connects.
+*/}}
+{{- define "pontoon.replayPod" -}}
+{{- $ := .root }}
+{{- $archive := $.Values.archive | default dict }}
+{{- $layers := list (include "pontoon.nodeSized" $ | fromYaml) (omit $archive "resources") .own }}
+{{- $options := include "pontoon.podOptions" (dict "base" $.Values.nodes "layers" $layers) | fromJson }}
 {{- $scratch := dict }}
-{{- if .replays }}
-{{- $resources = deepCopy ($.Values.nodes.resources | default (fromYaml "{requests: {cpu: 200m, memory: 1Gi}, limits: {memory: 1Gi}}")) }}
 {{- with ($.Values.restore | default dict).scratchSize }}
 {{- $scratch = dict "sizeLimit" . }}
-{{- $resources = mergeOverwrite $resources (dict "requests" (dict "ephemeral-storage" .) "limits" (dict "ephemeral-storage" .)) }}
+{{- $_ := mergeOverwrite $options.resources (dict "requests" (dict "ephemeral-storage" .) "limits" (dict "ephemeral-storage" .)) }}
 {{- end }}
-{{- end -}}
-metadata:
-  labels:
-    {{- include "pontoon.labels" . | nindent 4 }}
-spec:
-  restartPolicy: {{ .replays | ternary "Never" "Always" }}
-  enableServiceLinks: false
-  {{- with $o.serviceAccount }}
-  serviceAccountName: {{ quote . }}
-  {{- end }}
-  automountServiceAccountToken: false
-  {{- include "pontoon.pullSecrets" $ | nindent 2 }}
-  securityContext: {{ toJson $.Values.nodes.podSecurityContext }}
-  nodeSelector: {{ toJson ($o.nodeSelector | default dict) }}
-  tolerations: {{ toJson ($o.tolerations | default list) }}
-  containers:
-    - name: {{ .component }}
-      image: {{ include "pontoon.image" $ }}
-      imagePullPolicy: {{ $.Values.image.pullPolicy }}
-      args: {{ concat .args (.connects | ternary (list "--server" (include "pontoon.address" $)) list) $access.args | toJson }}
-      env: {{ concat $env ($o.extraEnv | default list) | toJson }}
-      {{- with $o.credentialsSecret }}
-      envFrom: [{secretRef: {name: {{ quote . }}}}]
-      {{- end }}
-      {{- with .container }}
-      {{- . | nindent 6 }}
-      {{- end }}
-      resources: {{ toJson $resources }}
-      securityContext: {{ toJson $.Values.nodes.securityContext }}
-      volumeMounts: {{ toJson $mounts }}
-  {{- $data := empty .claim | ternary (dict "emptyDir" $scratch) (dict "persistentVolumeClaim" (dict "claimName" .claim)) }}
-  volumes: {{ append $volumes (set $data "name" "data") | toJson }}
+{{- $pod := dict "archive" $archive "options" $options "container" (dict "args" .args) "restartPolicy" "Never" "data" (dict "emptyDir" $scratch) }}
+{{- include "pontoon.archivePod" (merge $pod .) }}
+{{- end }}
+
+{{/* Pod options with the resources of a node, as YAML. */}}
+{{- define "pontoon.nodeSized" -}}
+resources: {{ .Values.nodes.resources | default (fromYaml "{requests: {cpu: 200m, memory: 1Gi}, limits: {memory: 1Gi}}") | toJson }}
 {{- end }}
 
 {{/* "true" if the values ask for a restore from the archive. */}}

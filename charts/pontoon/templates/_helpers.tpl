@@ -2,39 +2,63 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" }}
 {{- end }}
 
-{{/* The base name of all objects. It has at most 40 characters, because pods add "-nodes-123" and a revision's hash. */}}
-{{- define "pontoon.fullname" -}}
+{{/* The base name before it is shortened. The name of a Service begins with a letter and has no dots. */}}
+{{- define "pontoon.longName" -}}
 {{- $name := include "pontoon.name" . }}
 {{- $full := .Values.fullnameOverride | default (contains $name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $name)) }}
-{{- $full | trunc 40 | trimSuffix "-" }}
+{{- regexReplaceAll "^([0-9])" (replace "." "-" $full) "r${1}" }}
+{{- end }}
+
+{{/*
+The base name of all objects. It has at most 40 characters, because pods add "-nodes-123" and a revision's hash. A name that is cut to
+another release's ends in a hash instead. All other names must stay as they are, because running releases have claims under them.
+*/}}
+{{- define "pontoon.fullname" -}}
+{{- $long := include "pontoon.longName" . }}
+{{- $cut := $long | trunc 40 | trimSuffix "-" }}
+{{- if or (eq $cut $long) .Values.fullnameOverride }}
+{{- $cut }}
+{{- else }}
+{{- /* The result is cached, because each lookup is a request to the API server. */}}
+{{- if not .Values.cachedName }}
+{{- $hashed := printf "%s-%s" ($long | trunc 31 | trimSuffix "-") (sha256sum $long | trunc 8) }}
+{{- $owner := include "pontoon.owner" (dict "root" . "name" $cut) }}
+{{- $isTaken := and $owner (ne $owner .Release.Name) }}
+{{- $_ := set .Values "cachedName" (or $isTaken (include "pontoon.owner" (dict "root" . "name" $hashed)) | empty | ternary $cut $hashed) }}
+{{- end }}
+{{- .Values.cachedName }}
+{{- end }}
 {{- end }}
 
 {{/* The selector labels. They are minimal, because a selector cannot be changed later. Takes (dict "root" $ "component" …). */}}
 {{- define "pontoon.selector" -}}
-app.kubernetes.io/name: {{ include "pontoon.name" .root }}
+app.kubernetes.io/name: {{ include "pontoon.name" .root | quote }}
 app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
+{{/* All labels, each once. Those of the user replace the chart's, except the selector's. Takes root, component, and optionally moreLabels. */}}
 {{- define "pontoon.labels" -}}
-{{ include "pontoon.selector" . }}
-app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .root.Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_" }}
-{{- with .root.Values.commonLabels }}
-{{ toYaml . }}
+{{- $labels := dict "app.kubernetes.io/version" .root.Chart.AppVersion }}
+{{- /* A new version of the chart alone must not restart nodes or routers. */}}
+{{- if not .isServer }}
+{{- $_ := set $labels "app.kubernetes.io/managed-by" .root.Release.Service }}
+{{- $_ := set $labels "helm.sh/chart" (printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_") }}
 {{- end }}
+{{- range list .root.Values.commonLabels .moreLabels (include "pontoon.selector" . | fromYaml) }}
+{{- range $name, $value := . }}
+{{- $_ := set $labels $name $value }}
+{{- end }}
+{{- end }}
+{{- toYaml $labels }}
 {{- end }}
 
 {{/* Name, labels and annotations of an object. Takes "name", "annotations" and "moreLabels", too. */}}
 {{- define "pontoon.metadata" -}}
-name: {{ .name }}
+name: {{ quote .name }}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
   {{- include "pontoon.labels" . | nindent 2 }}
-  {{- with .moreLabels }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
 {{- with merge (dict) (.annotations | default dict) .root.Values.commonAnnotations }}
 annotations:
   {{- toYaml . | nindent 2 }}
@@ -45,7 +69,7 @@ annotations:
 {{- $registry := .Values.global.imageRegistry | default .Values.image.registry }}
 {{- $place := $registry | empty | ternary .Values.image.repository (printf "%s/%s" $registry .Values.image.repository) }}
 {{- if .Values.image.digest }}{{ $place }}@{{ .Values.image.digest }}
-{{- else }}{{ $place }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ end }}
+{{- else }}{{ $place }}:{{ include "pontoon.text" (.Values.image.tag | default .Chart.AppVersion) }}{{ end }}
 {{- end }}
 
 {{- define "pontoon.account" -}}
@@ -57,14 +81,36 @@ annotations:
 {{ include "pontoon.fullname" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* The founding nodes, in the format of cluster.nodes. */}}
-{{- define "pontoon.founders" -}}
-{{- $root := . }}
+{{/* The first pods, in the format of cluster.nodes. Takes root, count. */}}
+{{- define "pontoon.firstNodes" -}}
+{{- $ := .root }}
 {{- $list := list }}
-{{- range $i := until (int .Values.nodes.founders) }}
-{{- $list = append $list (printf "%d@%s-nodes-%d.%s:7001" (add1 $i) (include "pontoon.fullname" $root) $i (include "pontoon.domain" $root)) }}
+{{- range $i := until (int .count) }}
+{{- $list = append $list (printf "%d@%s-nodes-%d.%s:7001" (add1 $i) (include "pontoon.fullname" $) $i (include "pontoon.domain" $)) }}
 {{- end }}
 {{- join "," $list }}
+{{- end }}
+
+{{/*
+The routers' cluster.nodes. It must not depend on the number of pods, or scaling would restart the routers. So it has the pods that a
+cluster with replicas always has, and then the Service's name, which resolves to every pod. Any node can send a router its first map.
+*/}}
+{{- define "pontoon.routerSeeds" -}}
+{{- $count := max 3 (include "pontoon.founders" .) }}
+{{- include "pontoon.firstNodes" (dict "root" . "count" $count) }},{{ add1 $count }}@{{ include "pontoon.domain" . }}:7001
+{{- end }}
+
+{{/* The variables that give a node or router its zone, unless config does. Takes root, component. */}}
+{{- define "pontoon.zoneEnv" -}}
+{{- if not (hasKey .root.Values.config (printf "%s.zone" .component)) }}
+# Kubernetes 1.35 and later copy this label from the machine.
+- name: PONTOON_{{ upper .component }}_ZONE
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+{{- if (.root.Values.zones | default dict).readNodes }}
+- name: KUBERNETES_ZONE_OF_NODE
+  valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* A value of config as text. YAML gives every number as a float, which would print with an exponent. */}}
@@ -105,7 +151,8 @@ The wildcard for the DNS names of pods, if Sentinel must announce those: a certi
 {{- $hosts := list $service $full (printf "%s.svc" $full) (printf "%s.svc.%s" $full $.Values.clusterDomain) (get $config "http.hosts" | join ",") }}
 {{- $_ := set $config "http.hosts" (compact $hosts) }}
 {{- end }}
-{{- if and ($.Values.audit | default dict).enabled (not (hasKey $config "audit.stdout")) }}
+{{- /* With --reuse-values, a release of an older chart lacks the value. */}}
+{{- if and (ne .component "mirror") (dig "enabled" true ($.Values.audit | default dict)) (not (hasKey $config "audit.stdout")) }}
 {{- $_ := set $config "audit.stdout" "on" }}
 {{- end }}
 {{- /* An empty requirepass means no password here, and an empty variable would stop the start. */}}
@@ -129,144 +176,6 @@ The wildcard for the DNS names of pods, if Sentinel must announce those: a certi
 {{- end }}
 {{- end }}
 
-{{/*
-A container's variables, each once: server-side apply refuses duplicates. A later one replaces an earlier one in its place, unless it
-refers to other variables, which must come before it. Takes root, component, options, env (text), security.
-*/}}
-{{- define "pontoon.env" -}}
-{{- $all := concat (printf "%s\n%s" (include "pontoon.settings" .) .env | fromYamlArray) .security.env }}
-{{- with .options.jvmOptions }}
-{{- $all = append $all (dict "name" "PONTOON_JAVA_OPTS" "value" .) }}
-{{- end }}
-{{- $names := list }}
-{{- $byName := dict }}
-{{- range concat $all .options.extraEnv }}
-{{- if or (not (hasKey $byName .name)) (contains "$(" (toString .value)) }}
-{{- $names = append (without $names .name) .name }}
-{{- end }}
-{{- $_ := set $byName .name . }}
-{{- end }}
-{{- $unique := list }}
-{{- range $names }}
-{{- $unique = append $unique (get $byName .) }}
-{{- end }}
-{{- toYaml $unique }}
-{{- end }}
-
-{{/* The pod template that nodes and routers share. Takes root, component, options, args, ports, env (text), volumes (list). */}}
-{{- define "pontoon.pod" -}}
-{{- $ := .root }}
-{{- $o := .options }}
-{{- $security := include "pontoon.security" . | fromJson }}
-metadata:
-  labels:
-    {{- include "pontoon.selector" . | nindent 4 }}
-    app.kubernetes.io/version: {{ $.Chart.AppVersion | quote }}
-    {{- with merge (dict) $o.podLabels $.Values.commonLabels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- with merge (dict) $o.podAnnotations $.Values.commonAnnotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-spec:
-  serviceAccountName: {{ include "pontoon.account" $ }}
-  automountServiceAccountToken: {{ and (eq .component "node") $.Values.rbac.create }}
-  # A service named pontoon-router would set PONTOON_ROUTER_PORT.
-  enableServiceLinks: false
-  {{- include "pontoon.pullSecrets" $ | nindent 2 }}
-  terminationGracePeriodSeconds: {{ $o.terminationGracePeriodSeconds }}
-  {{- with $o.priorityClassName }}
-  priorityClassName: {{ . }}
-  {{- end }}
-  {{- with $o.podSecurityContext }}
-  securityContext:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with $o.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with $o.tolerations }}
-  tolerations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  affinity:
-    {{- if $o.affinity }}
-    {{- toYaml $o.affinity | nindent 4 }}
-    {{- else }}
-    podAntiAffinity:
-      preferredDuringSchedulingIgnoredDuringExecution:
-        - weight: 100
-          podAffinityTerm:
-            topologyKey: kubernetes.io/hostname
-            labelSelector:
-              matchLabels:
-                {{- include "pontoon.selector" . | nindent 16 }}
-    {{- end }}
-  topologySpreadConstraints:
-    {{- if $o.topologySpreadConstraints }}
-    {{- toYaml $o.topologySpreadConstraints | nindent 4 }}
-    {{- else }}
-    - maxSkew: 1
-      topologyKey: topology.kubernetes.io/zone
-      whenUnsatisfiable: ScheduleAnyway
-      labelSelector:
-        matchLabels:
-          {{- include "pontoon.selector" . | nindent 10 }}
-    {{- end }}
-  {{- with $o.extraInitContainers }}
-  initContainers:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  containers:
-    - name: pontoon
-      image: {{ include "pontoon.image" $ }}
-      imagePullPolicy: {{ $.Values.image.pullPolicy }}
-      {{- if $.Values.diagnosticMode.enabled }}
-      # As process 1, sleep itself would ignore SIGTERM for the whole grace period.
-      command: [sh, -c, "trap exit TERM; sleep infinity & wait"]
-      {{- else }}
-      args:
-        {{- toYaml .args | nindent 8 }}
-      {{- range $probe := list "startupProbe" "livenessProbe" "readinessProbe" }}
-      {{- with get $o $probe }}
-      {{ $probe }}:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- end }}
-      {{- end }}
-      env:
-        {{- include "pontoon.env" (set (omit . "security") "security" $security) | nindent 8 }}
-      {{- with $o.extraEnvFrom }}
-      envFrom:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      ports:
-        {{- toYaml .ports | nindent 8 }}
-      {{- with include "pontoon.resources" . | fromYaml }}
-      resources:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $o.securityContext }}
-      securityContext:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      volumeMounts:
-        - name: data
-          mountPath: /data
-        {{- with concat $security.mounts $o.extraVolumeMounts }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-    {{- with $o.extraContainers }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- with concat .volumes $security.volumes $o.extraVolumes }}
-  volumes:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-{{- end }}
-
 {{/* A PodDisruptionBudget. Takes root, component, name, options. */}}
 {{- define "pontoon.budget" -}}
 apiVersion: {{ semverCompare ">=1.21-0" .root.Capabilities.KubeVersion.Version | ternary "policy/v1" "policy/v1beta1" }}
@@ -281,16 +190,6 @@ spec:
   selector:
     matchLabels:
       {{- include "pontoon.selector" . | nindent 6 }}
-{{- end }}
-
-{{/* The image pull secrets. Each may be a name, or an object with a name. */}}
-{{- define "pontoon.pullSecrets" -}}
-{{- with .Values.global.imagePullSecrets -}}
-imagePullSecrets:
-  {{- range . }}
-  - name: {{ if kindIs "string" . }}{{ . }}{{ else }}{{ .name }}{{ end }}
-  {{- end }}
-{{- end }}
 {{- end }}
 
 {{/* Where clients in the namespace reach the routers. */}}

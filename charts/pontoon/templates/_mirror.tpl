@@ -51,28 +51,19 @@ readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 2, timeoutS
 {{- $security := include "pontoon.security" . | fromJson }}
 {{- $password := include "pontoon.passwordVolume" (dict "name" "mirror" "secret" $o.passwordSecret) | fromJson }}
 {{- $archive := include "pontoon.mirrorArchive" $ | fromJson }}
-{{- $options := merge (pick $o "nodeSelector" "tolerations") (omit $archive "nodeSelector" "tolerations" "resources" "extraEnv") }}
-{{- $_ := set $options "resources" ($o.resources | default $.Values.nodes.resources | default (fromYaml "{requests: {cpu: 200m, memory: 1Gi}, limits: {memory: 1Gi}}")) }}
-{{- $byName := dict }}
-{{- range concat (include "pontoon.mirrorEnv" $ | fromYamlArray) $security.env }}
-{{- $_ := set $byName .name . }}
-{{- end }}
-{{- $extraEnv := concat ($archive.extraEnv | default list) ($o.extraEnv | default list) }}
-{{- range $extraEnv }}
-{{- $_ := unset $byName .name }}
-{{- end }}
-{{- $env := list }}
-{{- range $byName }}
-{{- $env = append $env . }}
-{{- end }}
-{{- $_ := set $options "extraEnv" (concat $env $extraEnv) }}
-{{- $_ := set $options "extraVolumeMounts" (concat (list $password.mount) $security.mounts ($archive.extraVolumeMounts | default list)) }}
-{{- $_ := set $options "extraVolumes" (concat (list $password.volume) $security.volumes ($archive.extraVolumes | default list)) }}
-{{- $pod := dict "args" $args "connects" false "replays" false "options" $options "container" (include "pontoon.mirrorContainer" $) }}
-{{- if dig "persistence" "enabled" true $o }}
-{{- $_ := set $pod "claim" .name }}
-{{- end }}
+{{- $container := set (include "pontoon.mirrorContainer" $ | fromYaml) "args" $args }}
+{{- $pod := dict "archive" $archive "options" (include "pontoon.mirrorOptions" $ | fromJson) "container" $container }}
+{{- $_ := set $pod "env" (concat (include "pontoon.mirrorEnv" $ | fromYamlArray) $security.env) }}
+{{- $_ := set $pod "mounts" (prepend $security.mounts $password.mount) }}
+{{- $_ := set $pod "volumes" (prepend $security.volumes $password.volume) }}
+{{- $_ := set $pod "data" (dig "persistence" "enabled" true $o | ternary (dict "persistentVolumeClaim" (dict "claimName" .name)) (dict "emptyDir" dict)) }}
 {{- include "pontoon.archivePod" (merge $pod .) }}
+{{- end }}
+
+{{/* The mirror's pod options, as JSON. It inherits what the archiver needs to open the archive. */}}
+{{- define "pontoon.mirrorOptions" -}}
+{{- $inherited := pick (include "pontoon.mirrorArchive" . | fromJson) "extraEnv" "extraEnvFrom" "extraVolumes" "extraVolumeMounts" }}
+{{- include "pontoon.podOptions" (dict "base" $.Values.nodes "layers" (list (include "pontoon.nodeSized" . | fromYaml) $inherited .Values.mirror)) }}
 {{- end }}
 
 {{/* The pod template of the import that feeds this release from its mirror. Takes root, component. */}}
@@ -83,7 +74,7 @@ readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 2, timeoutS
 {{- $args := list "import" "--from" (printf "%s-mirror:6390" $service) "--server" (include "pontoon.address" $) "--user" ($o.user | default "standby") }}
 {{- $args = concat $args (list "--password-file=/etc/pontoon/standby/password" "--flush" "--skip-compare" "--temp-dir" "/data") }}
 {{- /* The mirror has the routers' certificate. The import must not get the tools' login, which would outlast a promotion. */}}
-{{- $withoutLogin := dict "Values" (set (omit $.Values "auth") "auth" dict) "Chart" $.Chart "Release" $.Release }}
+{{- $withoutLogin := dict "Values" $.Values "Chart" $.Chart "Release" $.Release "withoutLogin" true }}
 {{- $access := include "pontoon.access" $withoutLogin | fromJson }}
 {{- range $access.args }}
 {{- $args = concat $args (list . (printf "--from-%s" (trimPrefix "--" .))) }}
@@ -93,12 +84,14 @@ readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 2, timeoutS
 {{- end }}
 {{- $source := include "pontoon.passwordVolume" (dict "name" "mirror" "secret" $.Values.mirror.passwordSecret) | fromJson }}
 {{- $target := include "pontoon.passwordVolume" (dict "name" "standby" "secret" $o.passwordSecret) | fromJson }}
-{{- $options := pick $.Values.mirror "nodeSelector" "tolerations" }}
-{{- $_ := set $options "resources" ($o.resources | default (fromYaml "{requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 1Gi}}")) }}
-{{- $_ := set $options "extraVolumeMounts" (concat (list $source.mount $target.mount) $access.mounts) }}
-{{- $_ := set $options "extraVolumes" (concat (list $source.volume $target.volume) $access.volumes) }}
+{{- $defaults := pick $.Values.mirror "nodeSelector" "tolerations" }}
+{{- $_ := set $defaults "resources" (fromYaml "{requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 1Gi}}") }}
+{{- $pod := dict "options" (include "pontoon.podOptions" (dict "base" $.Values.nodes "layers" (list $defaults $o)) | fromJson) "data" (dict "emptyDir" dict) }}
+{{- $_ := set $pod "mounts" (concat (list $source.mount $target.mount) $access.mounts) }}
+{{- $_ := set $pod "volumes" (concat (list $source.volume $target.volume) $access.volumes) }}
+{{- $_ := set $pod "spec" (dict "restartPolicy" "Always") }}
 {{- /* A variable from the Secret would include the newline that usually ends a password's file. */}}
 {{- $script := "IFS= read -r REDISCLI_AUTH </etc/pontoon/mirror/password; export REDISCLI_AUTH; exec pontoon \"$@\"" }}
-{{- $container := dict "command" (list "sh" "-c" $script "pontoon") | toYaml }}
-{{- include "pontoon.archivePod" (merge (dict "args" $args "connects" false "replays" false "options" $options "container" $container) .) }}
+{{- $_ := set $pod "container" (dict "command" (list "sh" "-c" $script "pontoon") "args" $args) }}
+{{- include "pontoon.pod" (merge $pod .) }}
 {{- end }}

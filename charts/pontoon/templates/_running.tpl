@@ -7,6 +7,37 @@
 {{- if .root.Release.IsUpgrade }}{{ lookup "apps/v1" $kind .root.Release.Namespace $name | toJson }}{{ else }}{}{{ end }}
 {{- end }}
 
+{{/* The release whose objects or leftover claims have a base name; empty if there is none. Takes root, name. */}}
+{{- define "pontoon.owner" -}}
+{{- /* Only a real cluster lists kinds. Without one, nothing is asked. */}}
+{{- if .root.Capabilities.APIVersions.Has "v1/Service" }}
+{{- $found := lookup "v1" "Service" .root.Release.Namespace (printf "%s-metrics" .name) }}
+{{- $found = $found | default (lookup "v1" "PersistentVolumeClaim" .root.Release.Namespace (printf "data-%s-nodes-0" .name)) }}
+{{- dig "metadata" "labels" "app.kubernetes.io/instance" "" $found }}
+{{- end }}
+{{- end }}
+
+{{/* The number of founders. It never grows in a running release, whose new pods must join the cluster instead of founding one. */}}
+{{- define "pontoon.founders" -}}
+{{- $count := int .Values.nodes.founders }}
+{{- range include "pontoon.runningContainer" (dict "root" . "component" "node") | fromJson | dig "env" list }}
+{{- if and (eq .name "PONTOON_CLUSTER_NODES") .value }}
+{{- $count = min $count (splitList "," .value | len) }}
+{{- end }}
+{{- end }}
+{{- $count }}
+{{- end }}
+
+{{/* The container of nodes or routers as it runs, as JSON; {} if there is none. Takes root, component. */}}
+{{- define "pontoon.runningContainer" -}}
+{{- $running := include "pontoon.running" . | fromJson }}
+{{- $containers := dig "spec" "template" "spec" "containers" list $running }}
+{{- if and (not $running) .root.Release.IsUpgrade (eq .component "node") }}
+{{- $containers = lookup "v1" "Pod" .root.Release.Namespace (printf "%s-nodes-0" (include "pontoon.fullname" .root)) | dig "spec" "containers" list }}
+{{- end }}
+{{- first $containers | default dict | toJson }}
+{{- end }}
+
 {{/* The annotation by which the next upgrade sees whether the value "replicas" has changed. Takes options. */}}
 {{- define "pontoon.scaling" -}}
 replicas: {{ dig "autoscaling" "enabled" false .options | ternary "auto" (int .options.replicas) }}
@@ -47,14 +78,10 @@ A container's resources, as YAML. The defaults are not in values.yaml, where Hel
 its limit. Pods that already run without a memory limit get no default: their data might not fit. Takes root, component, options.
 */}}
 {{- define "pontoon.resources" -}}
-{{- $running := include "pontoon.running" . | fromJson }}
-{{- $containers := dig "spec" "template" "spec" "containers" list $running }}
-{{- if and (not $running) .root.Release.IsUpgrade (eq .component "node") }}
-{{- $containers = lookup "v1" "Pod" .root.Release.Namespace (printf "%s-nodes-0" (include "pontoon.fullname" .root)) | dig "spec" "containers" list }}
-{{- end }}
+{{- $container := include "pontoon.runningContainer" . | fromJson }}
 {{- if .options.resources }}
 {{- toYaml .options.resources }}
-{{- else if and $containers (not (dig "resources" "limits" "memory" "" (first $containers))) }}
+{{- else if and $container (not (dig "resources" "limits" "memory" "" $container)) }}
 {}
 {{- else if eq .component "node" }}
 requests: {cpu: 200m, memory: 1Gi}
@@ -63,4 +90,17 @@ limits: {memory: 1Gi}
 requests: {cpu: 200m, memory: 256Mi}
 limits: {memory: 1Gi}
 {{- end }}
+{{- end }}
+
+{{/*
+The default resources of a backup, its restore or the test, as YAML. Their limits are the routers', since the same values pass through
+both, and since a quota that admits routers then admits them too. Takes root, and optionally memory: another limit.
+*/}}
+{{- define "pontoon.clientResources" -}}
+{{- $routers := include "pontoon.resources" (dict "root" .root "component" "router" "options" .root.Values.routers) | fromYaml }}
+{{- $limits := pick ($routers.limits | default dict) "cpu" "memory" }}
+{{- with .memory }}
+{{- $_ := set $limits "memory" . }}
+{{- end }}
+{{- include "pontoon.fields" (dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" $limits) }}
 {{- end }}

@@ -61,7 +61,7 @@ Whole directories are mounted: a file mounted by subPath would never be updated.
 {{- dict "env" $env "mounts" $mounts "volumes" $volumes | toJson }}
 {{- end }}
 
-{{/* The arguments, mounts and volumes with which the chart's own clients log in, as JSON. They are given no server's key, and no other user's password. */}}
+{{/* The arguments, variables, mounts and volumes with which the chart's own clients log in, as JSON. They are given no server's key, and no other user's password. */}}
 {{- define "pontoon.access" -}}
 {{- $args := list }}
 {{- $sources := list }}
@@ -78,12 +78,45 @@ Whole directories are mounted: a file mounted by subPath would never be updated.
 {{- end }}
 {{- end }}
 {{- with .Values.auth }}
-{{- if .enabled }}
+{{- if and .enabled (not $.withoutLogin) }}
 {{- $args = concat $args (list (printf "--user=%s" .tools.user) "--password-file=/etc/pontoon/access/password") }}
 {{- $sources = append $sources (dict "secret" (dict "name" .existingSecret "items" (list (dict "key" .tools.passwordKey "path" "password")))) }}
 {{- end }}
 {{- end }}
+{{- $login := dict "env" list "envFrom" list }}
+{{- if not (or .Values.auth.enabled .withoutLogin) }}
+{{- $login = include "pontoon.requirepass" $ | fromJson }}
+{{- end }}
 {{- $mounts := empty $sources | ternary list (list (dict "name" "access" "mountPath" "/etc/pontoon/access" "readOnly" true)) }}
 {{- $volumes := empty $sources | ternary list (list (dict "name" "access" "projected" (dict "sources" $sources))) }}
-{{- dict "args" $args "mounts" $mounts "volumes" $volumes | toJson }}
+{{- dict "args" $args "env" $login.env "envFrom" $login.envFrom "mounts" $mounts "volumes" $volumes | toJson }}
+{{- end }}
+
+{{/* The routers' requirepass as a client's password, with the variables that it refers to, as JSON: env and envFrom. */}}
+{{- define "pontoon.requirepass" -}}
+{{- $o := .Values.routers }}
+{{- $settings := include "pontoon.settings" (dict "root" . "component" "router" "options" $o) | fromYamlArray }}
+{{- $all := include "pontoon.env" (dict "env" $settings "options" $o) | fromYamlArray }}
+{{- $env := list }}
+{{- $envFrom := list }}
+{{- range $password := $all }}
+{{- if eq .name "PONTOON_REQUIREPASS" }}
+{{- $text := toString .value | replace "$$" "" }}
+{{- range $all }}
+{{- $env = contains (printf "$(%s)" .name) $text | ternary (append $env .) $env }}
+{{- end }}
+{{- $env = append $env (merge (dict "name" "PONTOON_PASSWORD") $password) }}
+{{- $envFrom = contains "$(" $text | ternary ($o.extraEnvFrom | default list) list }}
+{{- end }}
+{{- end }}
+{{- dict "env" $env "envFrom" $envFrom | toJson }}
+{{- end }}
+
+{{/* "true" if nodes admit only peers that prove a secret or show a certificate. */}}
+{{- define "pontoon.peersAuthenticate" -}}
+{{- $config := .Values.config }}
+{{- $hasSecret := or (include "pontoon.peerSecret" .) (get $config "cluster.secret-file") }}
+{{- $hasTls := include "pontoon.tlsSecret" (dict "root" . "use" "peers") }}
+{{- if and $hasSecret (ne (get $config "cluster.secret-mode" | toString | lower) "optional") }}true
+{{- else if and $hasTls (ne (get $config "tls.peers.mode" | toString | lower) "optional") }}true{{ end }}
 {{- end }}

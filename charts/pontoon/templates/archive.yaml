@@ -14,7 +14,7 @@ spec:
     matchLabels:
       {{- include "pontoon.selector" $archiver | nindent 6 }}
   template:
-    {{- include "pontoon.archivePod" (merge (dict "args" (list "archive" "run") "connects" true "replays" false) $archiver) | nindent 4 }}
+    {{- include "pontoon.archiverPod" $archiver | nindent 4 }}
 {{- with dig "verifySchedule" "0 5 * * 0" $o }}
 {{- /* The alert ArchiveVerifyFailed finds the release by this name. */}}
 {{- $verify := dict "root" $ "component" "verify" "name" (printf "%s-verify" (include "pontoon.fullname" $)) }}
@@ -33,6 +33,6 @@ spec:
       activeDeadlineSeconds: 86400
       template:
         {{- $args := list "archive" "verify" "--replay" "--temp-dir" "/data" }}
-        {{- include "pontoon.archivePod" (merge (dict "args" $args "connects" false "replays" true) $verify) | nindent 8 }}
+        {{- include "pontoon.replayPod" (merge (dict "args" $args "own" $o.verify) $verify) | nindent 8 }}
 {{- end }}
 {{- end }}

@@ -14,5 +14,5 @@ spec:
       activeDeadlineSeconds: {{ int $o.activeDeadlineSeconds }}
       template:
         {{- $args := list "backup" "/data" "--keep" (int $o.keep | toString) "--from" }}
-        {{- include "pontoon.backupPod" (dict "root" $ "component" "backup" "args" $args) | nindent 8 }}
+        {{- include "pontoon.backupPod" (dict "root" $ "component" "backup" "args" $args "layers" (list $o)) | nindent 8 }}
 {{- end }}

@@ -20,7 +20,12 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- /* The size as it was typed, for validate.yaml: Kubernetes rewrites quantities. */}}
-  {{- include "pontoon.metadata" (merge (dict "annotations" (dict "pontoon.io/volume-size" $o.persistence.size "pontoon.io/values" (include "pontoon.scaling" $node))) $node) | nindent 2 }}
+  {{- $annotations := dict "pontoon.io/volume-size" $o.persistence.size "pontoon.io/values" (include "pontoon.scaling" $node) }}
+  {{- /* "helm template" prints no notes. */}}
+  {{- with include "pontoon.warnings" . | trim }}
+  {{- $_ := set $annotations "pontoon.io/warnings" (replace "\n\n" "\n" . | printf "%s\n") }}
+  {{- end }}
+  {{- include "pontoon.metadata" (merge (dict "annotations" $annotations) $node) | nindent 2 }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ $replicas }}
@@ -35,17 +40,22 @@ spec:
   {{- end }}
   template:
     {{- $ports := list (dict "name" "peers" "containerPort" 7001 "protocol" "TCP") (dict "name" "http" "containerPort" 8080 "protocol" "TCP") }}
-    {{- $volumes := $o.persistence.enabled | ternary list (list (dict "name" "data" "emptyDir" dict)) }}
-    {{- include "pontoon.pod" (merge (dict "args" (list "node" "--stateful-set") "ports" $ports "volumes" $volumes "env" (include "pontoon.nodeEnv" .)) $node) | nindent 4 }}
+    {{- $pod := dict "args" (list "node" "--stateful-set") "ports" $ports "env" (include "pontoon.nodeEnv" .) }}
+    {{- if $o.persistence.enabled }}
+    {{- $_ := set $pod "mounts" (list (dict "name" "data" "mountPath" "/data")) }}
+    {{- else }}
+    {{- $_ := set $pod "data" (dict "emptyDir" dict) }}
+    {{- end }}
+    {{- include "pontoon.serverPod" (merge $pod $node) | nindent 4 }}
   {{- if $o.persistence.enabled }}
   volumeClaimTemplates:
-    - metadata:
+    # The API server adds these two fields, and GitOps tools would show a difference without them.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
         labels:
-          {{- include "pontoon.selector" $node | nindent 10 }}
-          {{- with $o.persistence.labels }}
-          {{- toYaml . | nindent 10 }}
-          {{- end }}
+          {{- merge (dict) ($o.persistence.labels | default dict) (include "pontoon.selector" $node | fromYaml) | toYaml | nindent 10 }}
         {{- with $o.persistence.annotations }}
         annotations:
           {{- toYaml . | nindent 10 }}
@@ -60,7 +70,8 @@ spec:
           requests:
             storage: {{ $o.persistence.size }}
   {{- end }}
-{{- if and $o.pdb.enabled (gt $replicas 1) }}
+{{- /* One node has a budget too, because "kubectl scale" would not add it. */}}
+{{- if $o.pdb.enabled }}
 ---
 {{ include "pontoon.budget" $node }}
 {{- end }}
@@ -70,15 +81,17 @@ spec:
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
 - name: PONTOON_NODE_HOST
   value: $(POD_NAME).{{ include "pontoon.domain" . }}
-{{- if not (hasKey .Values.config "node.zone") }}
-# Kubernetes 1.35 and later copy the zone label from the machine. On older versions, set it in nodes.podLabels.
-- name: PONTOON_NODE_ZONE
-  valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-{{- end }}
+{{- include "pontoon.zoneEnv" (dict "root" . "component" "node") }}
 - name: PONTOON_CLUSTER_NODES
-  value: {{ include "pontoon.founders" . | quote }}
+  value: {{ include "pontoon.firstNodes" (dict "root" . "count" (include "pontoon.founders" .)) | quote }}
+# This name resolves to every pod, so an empty founder also finds the nodes that joined later.
 - name: PONTOON_CLUSTER_SEEDS
   value: {{ include "pontoon.domain" . }}:7001
+{{- if not (hasKey .Values.config "cluster.seed-wait") }}
+# Every pod will start eventually, and a silent one may hold the data.
+- name: PONTOON_CLUSTER_SEED_WAIT
+  value: 24h
+{{- end }}
 {{- if not (hasKey .Values.config "node.stop-wait") }}
 - name: PONTOON_NODE_STOP_WAIT
   value: 60s

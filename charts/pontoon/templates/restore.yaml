@@ -4,7 +4,7 @@
 {{- /* The names of backups sort by time. */}}
 {{- $file := eq . "latest" | ternary "\"`ls /data/pontoon-*Z.rdb | tail -n 1`\"" "\"/data/$0\"" }}
 {{- $command := list "sh" "-c" (printf "exec pontoon restore %s \"$@\"" $file) . }}
-{{- $pod = include "pontoon.backupPod" (dict "root" $ "component" "restore" "command" $command "args" (list "--wait=1h" "--to")) }}
+{{- $pod = include "pontoon.backupPod" (dict "root" $ "component" "restore" "command" $command "args" (list "--wait=1h" "--to") "layers" (list $.Values.backup $o)) }}
 {{- end }}
 {{- if include "pontoon.restoresArchive" . }}
 {{- $args := list "restore" (replace "$" "$$" ((.Values.archive | default dict).url | default "")) "--temp-dir" "/data" "--wait=1h" }}
@@ -14,7 +14,7 @@
 {{- range $flag, $value := dict "--accept-loss" $o.acceptLoss "--shift-ttls" $o.shiftTtls }}
 {{- $args = empty $value | ternary $args (append $args $flag) }}
 {{- end }}
-{{- $pod = include "pontoon.archivePod" (dict "root" $ "component" "restore" "args" $args "connects" true "replays" true) }}
+{{- $pod = include "pontoon.replayPod" (dict "root" $ "component" "restore" "args" $args "connects" true "own" $o) }}
 {{- end }}
 {{- if $pod }}
 {{- /* A Job's pod cannot be changed, so another file or image makes another Job. */}}

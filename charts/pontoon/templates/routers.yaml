@@ -51,8 +51,8 @@ spec:
     {{- with include "pontoon.sentinelPort" . }}
     {{- $ports = append $ports (dict "name" "sentinel" "containerPort" (atoi .) "protocol" "TCP") }}
     {{- end }}
-    {{- $volumes := list (dict "name" "data" "emptyDir" dict) }}
-    {{- include "pontoon.pod" (merge (dict "args" (list "router") "ports" $ports "volumes" $volumes "env" (include "pontoon.routerEnv" .)) $router) | nindent 4 }}
+    {{- $data := include "pontoon.optionalData" (list .Values.config $o) | fromJson }}
+    {{- include "pontoon.serverPod" (merge (dict "args" (list "router") "ports" $ports "data" $data "env" (include "pontoon.routerEnv" .)) $router) | nindent 4 }}
 {{- if and $o.pdb.enabled (or $o.autoscaling.enabled (gt $replicas 1)) }}
 ---
 {{ include "pontoon.budget" $router }}
@@ -76,11 +76,8 @@ spec:
 {{- end }}
 {{- define "pontoon.routerEnv" -}}
 - name: PONTOON_CLUSTER_NODES
-  value: {{ include "pontoon.founders" . | quote }}
-{{- if not (hasKey .Values.config "router.zone") }}
-- name: PONTOON_ROUTER_ZONE
-  valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-{{- end }}
+  value: {{ include "pontoon.routerSeeds" . | quote }}
+{{- include "pontoon.zoneEnv" (dict "root" . "component" "router") }}
 {{- with include "pontoon.sentinelHosts" . }}
 - name: PONTOON_SENTINEL_ANNOUNCE_HOST
   value: {{ quote . }}

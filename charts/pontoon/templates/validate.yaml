@@ -1,7 +1,26 @@
 {{/* Checks that the schema cannot express, or not with a remedy. */}}
 {{- $o := .Values.nodes }}
-{{- if and (gt (int $o.replicas) 0) (lt (int $o.replicas) (int $o.founders)) }}
-{{- fail (printf "nodes.replicas is %d, but nodes.founders is %d, the number of nodes that create the cluster. Raise nodes.replicas, or set nodes.founders=1 for a trial" (int $o.replicas) (int $o.founders)) }}
+{{- $founders := include "pontoon.founders" . | int }}
+{{- if eq (int $o.founders) 2 }}
+{{- fail "nodes.founders is 2, but two nodes lose their majority when either one stops. Set it to 3, or to 1 for a trial" }}
+{{- end }}
+{{- if and (gt (int $o.replicas) 0) (lt (int $o.replicas) $founders) }}
+{{- fail (printf "nodes.replicas is %d, but nodes.founders is %d, the number of nodes that create the cluster. Raise nodes.replicas, or set nodes.founders=1 for a trial" (int $o.replicas) $founders) }}
+{{- end }}
+{{- /* The JVM, its heap and its buffers leave no room for data below 360Mi, unless other settings make them smaller. */}}
+{{- $holders := dict }}
+{{- if not (or (include "pontoon.onlyMirror" .) (include "pontoon.dataLimit" . | int64)) }}
+{{- $_ := set $holders "nodes" $o }}
+{{- end }}
+{{- if (.Values.mirror | default dict).enabled }}
+{{- $_ := set $holders "mirror" (include "pontoon.mirrorOptions" . | fromJson) }}
+{{- end }}
+{{- range $name, $options := $holders }}
+{{- $limit := include "pontoon.memoryLimit" (dict "root" $ "resources" $options.resources) | int64 }}
+{{- $isTuned := or $options.jvmOptions $options.extraEnvFrom (regexMatch "MEMORY|JAVA" (toJson $options.extraEnv)) }}
+{{- if and $limit (lt $limit (mul 360 1048576)) (not $isTuned) }}
+{{- fail (printf "the memory limit of %s is %v, which leaves no room for data. Set %s.resources.limits.memory to 512Mi or more" $name $options.resources.limits.memory $name) }}
+{{- end }}
 {{- end }}
 {{- $ranges := .Files.Get "files/settings.json" | fromJson }}
 {{- range $name, $value := .Values.config }}
@@ -12,6 +31,15 @@
 {{- $number := mulf (float64 $digits) (dig $range.unit (trimPrefix $digits $text | trim) 1 $ranges.suffixes) }}
 {{- if or (lt $number $range.min) (gt $number $range.max) }}
 {{- fail (printf "config.%s is %s; it must be from %.0f to %.0f %s" $name $text $range.min $range.max $range.unit | trim) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $name, $value := .Values.options }}
+{{- $text := include "pontoon.text" $value }}
+{{- with get $ranges.options $name }}
+{{- $isInRange := or (not (hasKey . "min")) (and (ge (float64 $text) (float64 .min)) (le (float64 $text) (float64 .max))) }}
+{{- if not (and (regexMatch (printf "(?i)^ *(%s) *$" .pattern) $text) $isInRange) }}
+{{- fail (printf "options.%s is '%s'; it must be %s" $name $text .expected) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,28 +1,19 @@
 {{- if not (include "pontoon.onlyMirror" .) }}
 {{- $test := dict "root" $ "component" "test" "name" (printf "%s-test" (include "pontoon.fullname" .)) }}
-{{- $access := include "pontoon.access" . | fromJson }}
+{{- $defaults := pick .Values.routers "tolerations" "nodeSelector" }}
+{{- $_ := set $defaults "resources" (include "pontoon.clientResources" (dict "root" $ "memory" "256Mi") | fromYaml) }}
+{{- $pod := include "pontoon.access" . | fromJson }}
+{{- $_ := set $pod "options" (include "pontoon.podOptions" (dict "base" .Values.routers "layers" (list $defaults .Values.test)) | fromJson) }}
+{{- $_ := set $pod "container" (dict "name" "health" "args" (concat (list "health" "--router" (include "pontoon.address" .)) $pod.args)) }}
+{{- $_ := set $pod "env" (append $pod.env (dict "name" "KUBERNETES_NODES_SERVICE" "value" (include "pontoon.domain" .))) }}
+{{- $_ := set $pod "spec" (dict "restartPolicy" "Never") }}
+{{- $pod = include "pontoon.pod" (merge $pod $test) | fromYaml }}
+{{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $_ := set $test "annotations" (merge $hook ($pod.metadata.annotations | default dict)) }}
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "pontoon.metadata" (merge (dict "annotations" (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) $test) | nindent 2 }}
+  {{- include "pontoon.metadata" (set $test "moreLabels" $pod.metadata.labels) | nindent 2 }}
 spec:
-  restartPolicy: Never
-  enableServiceLinks: false
-  automountServiceAccountToken: false
-  {{- include "pontoon.pullSecrets" . | nindent 2 }}
-  {{- with .Values.routers.podSecurityContext }}
-  securityContext:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  volumes: {{ toJson $access.volumes }}
-  containers:
-    - name: health
-      image: {{ include "pontoon.image" . }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [health, --router, {{ include "pontoon.address" . | quote }}{{ range $access.args }}, {{ quote . }}{{ end }}]
-      volumeMounts: {{ toJson $access.mounts }}
-      {{- with .Values.routers.securityContext }}
-      securityContext:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+  {{- toYaml $pod.spec | nindent 2 }}
 {{- end }}

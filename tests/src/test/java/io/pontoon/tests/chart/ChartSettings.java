@@ -3,6 +3,7 @@ package io.pontoon.tests.chart;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.OptionConfig;
@@ -50,8 +51,8 @@ final class ChartSettings {
   }
 
   /**
-   * The schema of the cluster options. It checks only their names. Routers check the values when
-   * they start, so an invalid value stops a rollout at the first router.
+   * The schema of the cluster options. It checks only their names, and {@link #optionRules} their
+   * values.
    */
   private static String options() {
     return OptionConfig.ALL.stream()
@@ -136,6 +137,48 @@ final class ChartSettings {
         + JsonNodeFactory.instance.pojoNode(suffixes)
         + ",\n \"settings\": {\n"
         + String.join(",\n", lines)
+        + "\n },\n \"options\": {\n"
+        + optionRules()
         + "\n }\n}\n";
+  }
+
+  /** The values that each option takes, as far as a pattern and a range can tell. */
+  private static String optionRules() {
+    return ConfigOption.all().values().stream()
+        .distinct()
+        .filter(option -> option.scope().isSettable() && !rule(option).isEmpty())
+        .map(option -> "  \"" + option.name() + "\": " + rule(option))
+        .collect(Collectors.joining(",\n"));
+  }
+
+  private static ObjectNode rule(ConfigOption option) {
+    String words = option.allowed().replace(" ", "|");
+    String listed = option.allowed().replace(" ", ", ");
+    // YAML reads yes and no as booleans, and routers convert them back.
+    String booleans =
+        ("yes".matches(words) ? "|true|on" : "") + ("no".matches(words) ? "|false|off" : "");
+    return switch (option.syntax()) {
+      case FLAG -> rule("yes|no|true|false|on|off", "yes or no");
+      case WORD -> rule(words + booleans, "one of " + listed);
+      case WORDS -> rule("((" + words + ") *)+", "some of " + listed);
+      case INTEGER -> {
+        String[] ends = option.allowed().split("[.][.]", -1);
+        String range = ends[0] + (ends[1].isEmpty() ? "" : " to " + ends[1]);
+        yield rule("0|-?[1-9][0-9]*", "a whole number from " + range)
+            .put("min", Long.parseLong(ends[0]))
+            .put("max", ends[1].isEmpty() ? Long.MAX_VALUE : Long.parseLong(ends[1]));
+      }
+      case MEMORY -> rule("[0-9]+[kmg]?b?", "a size such as 100mb");
+      case SHARE -> rule("[0-9]+([kmg]?b?|%)", "a size such as 100mb, or a percentage");
+      case DECIMAL, RATE -> rule("[0-9.]+(e[-+]?[0-9]+)?", "a number");
+      case ZONE -> rule("[a-z0-9._-]{0,64}", "the name of a zone");
+      case SAVE -> rule("([1-9][0-9]* [0-9]+ *)*", "pairs of seconds and changes");
+      case EVENTS -> rule("(?-i:[Ag$lshzxetdanocKEmSTIV]*)", "letters of event classes");
+      case TEXT, BUFFERS, PERCENTILES -> JsonNodeFactory.instance.objectNode();
+    };
+  }
+
+  private static ObjectNode rule(String pattern, String expected) {
+    return JsonNodeFactory.instance.objectNode().put("pattern", pattern).put("expected", expected);
   }
 }

@@ -831,7 +831,7 @@ class ChartTest {
     assertEquals("s3://bucket/other", variables(mirror).get("PONTOON_ARCHIVE_URL"));
     assertEquals("theirs", secretOf(mirror, "/etc/pontoon/archive-key/any"));
     assertEquals("keys", secretOf(podOf("-archiver", rendered), "/etc/pontoon/archive-key/any"));
-    assertFalse(rendered.contains("kind: PersistentVolumeClaim"));
+    assertFalse(objects(rendered).stream().anyMatch(PersistentVolumeClaim.class::isInstance));
 
     PodSpec pod = podOf("-standby", rendered);
     List<String> args = pod.getContainers().getFirst().getArgs();

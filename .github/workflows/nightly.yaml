@@ -59,6 +59,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
+        with: {fetch-depth: 0} # the upgrade tests need the released charts
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: azure/setup-helm@v5

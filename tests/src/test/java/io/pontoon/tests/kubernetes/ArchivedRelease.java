@@ -1,10 +1,7 @@
 package io.pontoon.tests.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.SeaweedServer;
 import java.io.IOException;
@@ -24,12 +21,8 @@ final class ArchivedRelease {
 
   /** Runs the steps in a new namespace, which is deleted afterwards. */
   static void run(Path directory, String subject, Steps steps) throws IOException {
-    assertNotNull(System.getenv("KUBECONFIG"), "KUBECONFIG names no Kubernetes to test on");
-    String namespace =
-        "pontoon-" + subject + "-" + Long.toString(System.currentTimeMillis() / 1000, 36);
-    try (KubernetesClient client = new KubernetesClientBuilder().build()) {
-      Release first = Release.in(client, directory, namespace, "");
-      first.type("command kubectl create namespace " + namespace);
+    try (TestNamespace namespace = new TestNamespace(directory, subject)) {
+      Release first = namespace.release();
       // A missing SeaweedFS must fail this test and not skip it, because publishing depends on it.
       try (SeaweedServer store = assertDoesNotThrow(() -> SeaweedServer.start(ownAddress(first)))) {
         String own = System.getProperty("kubernetes.values", "");
@@ -42,8 +35,6 @@ final class ArchivedRelease {
                     .formatted(store.endpoint())
                 + (own.isEmpty() ? "" : Files.readString(Path.of(own))));
         steps.run(first, store);
-      } finally {
-        client.namespaces().withName(namespace).delete();
       }
     }
   }

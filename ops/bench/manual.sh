@@ -30,7 +30,7 @@ measure_section() {
         --redis "$(redis)" --postgres "$(peer postgres postgresql pgvector=0.8)"
       measure ops/bench/run vector-filters --redis "$(redis)"
       ;;
-    everyday-use) measure ops/bench/run everyday --rows 'ts-(add|get|info|madd|createrule|backfill).*' --jit 60 --warm-up 3 ;;
+    everyday-use) measure ops/bench/run everyday --rows 'ts-add.*' --jit 60 --warm-up 3 ;;
     search)
       measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5
       measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8

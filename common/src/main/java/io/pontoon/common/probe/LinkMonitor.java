@@ -12,6 +12,7 @@ import io.pontoon.common.protocol.LinkReport;
 import io.pontoon.common.protocol.LinkReport.Link;
 import io.pontoon.common.protocol.LinkReport.State;
 import io.pontoon.common.protocol.Probe;
+import io.pontoon.common.topology.Neighbors;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -46,6 +47,9 @@ public final class LinkMonitor {
 
   /** Enough to move a leader, and few enough for a probe to fit into one packet. */
   private static final int RELAYED_MAX = 8;
+
+  /** In a large cluster a node lists only longer links, so that its reports do not grow with it. */
+  private static final int SHORT_MICROS = 5_000;
 
   /** More reports would not change the verdict's sentence. */
   private static final int SHOWN_MAX = 64;
@@ -107,7 +111,7 @@ public final class LinkMonitor {
     this.loop = loops.getFirst();
     this.clock = clock;
     this.lags = loops.stream().map(each -> new LoopLag(each, clock)).toList();
-    LinkReport none = new LinkReport(self.role(), self.id(), 0, 0, false, false, List.of());
+    LinkReport none = new LinkReport(self.role(), self.id(), 0, 0, false, false, List.of(), 0);
     this.published = new Published(none, LinkView.EMPTY, List.of(), List.of());
   }
 
@@ -232,7 +236,7 @@ public final class LinkMonitor {
             if (hasStalled || process.isPaused(node, now)) {
               link.excuseWait(now);
             }
-            link.tick(now);
+            link.tick(now, links.size());
           });
       publish(now);
       if (hasNews) {
@@ -285,8 +289,11 @@ public final class LinkMonitor {
 
     private LinkReport report(List<Link> found, long lag, boolean stranded, long now) {
       int lagMicros = Math.clamp(lag / 1_000, 0, Integer.MAX_VALUE);
-      return new LinkReport(
-          self.role(), self.id(), 0, lagMicros, budget.isMuted(now), stranded, found);
+      LinkReport report =
+          new LinkReport(
+              self.role(), self.id(), 0, lagMicros, budget.isMuted(now), stranded, found, 0);
+      boolean isLong = !report.isOfRouter() && found.size() > Neighbors.MESH_NODES_MAX;
+      return isLong ? report.withoutShortLinks(SHORT_MICROS) : report;
     }
 
     void receive(Hello.Role role, long id, Probe probe, long now) {

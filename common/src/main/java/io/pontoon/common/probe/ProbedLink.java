@@ -22,9 +22,13 @@ final class ProbedLink implements PeerHandler {
   static final int PADDING_BYTES = 10_000;
 
   private static final long INTERVAL_NANOS = 300_000_000;
+  private static final long INTERVAL_NANOS_PER_LINK = 20_000_000;
+  private static final long INTERVAL_NANOS_MAX = 1_100_000_000;
 
   /** Large probes are rare while nothing is suspected, because traffic between zones is billed. */
   private static final long LARGE_INTERVAL_NANOS = 5_000_000_000L;
+
+  private static final long LARGE_INTERVAL_NANOS_PER_LINK = 1_000_000_000;
 
   /** Long enough for TCP to send a lost packet twice more. Round trips are added to it. */
   private static final long TIMEOUT_NANOS = 1_200_000_000;
@@ -56,6 +60,7 @@ final class ProbedLink implements PeerHandler {
 
   private long sentAt;
   private long largeAt;
+  private long largeInterval = LARGE_INTERVAL_NANOS;
 
   ProbedLink(int node, Owner owner, Clock clock, Function<PeerHandler, PeerLink> connect) {
     this.node = node;
@@ -84,8 +89,11 @@ final class ProbedLink implements PeerHandler {
     waitingSince = now;
   }
 
-  void tick(long now) {
-    if (!isWaiting && now - sentAt >= INTERVAL_NANOS) {
+  /** The more {@code links} a process has, the more rarely it probes each that is not suspected. */
+  void tick(long now, int links) {
+    long interval = Math.clamp(links * INTERVAL_NANOS_PER_LINK, INTERVAL_NANOS, INTERVAL_NANOS_MAX);
+    largeInterval = Math.max(LARGE_INTERVAL_NANOS, links * LARGE_INTERVAL_NANOS_PER_LINK);
+    if (!isWaiting && now - sentAt >= (isSuspected ? INTERVAL_NANOS : interval)) {
       waitingSince = now;
       send(false, now);
     } else if (isWaiting && now - waitingSince >= TIMEOUT_NANOS + 3 * history.roundTrip()) {
@@ -167,7 +175,7 @@ final class ProbedLink implements PeerHandler {
     if (lostLarge) {
       history.failed(State.DROPS_LARGE);
     }
-    if (isSuspected || !history.isUsable() || now - largeAt >= LARGE_INTERVAL_NANOS) {
+    if (isSuspected || !history.isUsable() || now - largeAt >= largeInterval) {
       isSuspected = false;
       waitingSince = now;
       send(true, now);

@@ -36,7 +36,7 @@ final class LinkViewTest {
         all.add(new Link(i + 1, GOOD, millis * 1_000));
       }
     }
-    reports.add(new LinkReport(role, id, 0, lagMillis * 1_000, muted, false, all));
+    reports.add(new LinkReport(role, id, 0, lagMillis * 1_000, muted, false, all, 0));
   }
 
   private void router(long id, Object... links) {
@@ -111,6 +111,16 @@ final class LinkViewTest {
     nodes(70, 70, 1);
     router(10, 1, 70, 70);
     assertEquals(List.of(1, 2, 3), nodesThatKeepLeading());
+  }
+
+  @Test
+  void aReportWithoutItsShortLinksGivesTheSameChoice() {
+    nodes(101, 101, 1);
+    router(10, 101, 1, 1);
+    reports.replaceAll(each -> each.isOfRouter() ? each : each.withoutShortLinks(5_000));
+
+    assertEquals(1, reports.get(1).links().size());
+    assertEquals(List.of(2, 3), nodesThatKeepLeading());
   }
 
   @Test

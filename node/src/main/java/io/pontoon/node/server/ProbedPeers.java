@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * those with which it shares a group. Used on the first lane, which also runs the heartbeat.
  */
 @NullMarked
-record ProbedPeers(
+public record ProbedPeers(
     int self, Supplier<ClusterMap> maps, NodeHeartbeat heartbeat, LeaderBroadcast broadcast)
     implements LinkMonitor.Process {
   @Override

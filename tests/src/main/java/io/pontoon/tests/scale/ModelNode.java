@@ -8,6 +8,7 @@ import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerTarget;
+import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
@@ -19,17 +20,20 @@ import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.lane.replicas.Quarantine;
+import io.pontoon.node.lane.wire.LeaderBroadcast;
 import io.pontoon.node.lane.wire.NodeMessageHandler;
 import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.placement.LoadReport;
 import io.pontoon.node.server.MapFeed;
+import io.pontoon.node.server.ProbedPeers;
 import io.pontoon.node.server.directory.CurrentMap;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -74,6 +78,7 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
   private final Map<Integer, LeaderInfo> leaders = new TreeMap<>();
   private List<GroupInfo> hosted = List.of();
   private @Nullable NodeHeartbeat heartbeat;
+  private @Nullable LinkMonitor links;
 
   ModelNode(int id, ScaleModel cluster, ModelWorld world, SplittableRandom random) {
     this.id = id;
@@ -103,7 +108,10 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
   void start() {
     Hello hello = new Hello(Hello.Role.NODE, id, maps.map().cluster(), random.nextLong());
     network.openLinksWith(host, hello, ModelNode::target);
-    network.listen(address(id), hello, loop -> this);
+    LinkMonitor monitor =
+        new LinkMonitor(hello, hello.store(), host, ModelNode::target, List.of(host), world);
+    links = monitor;
+    network.listen(address(id), hello, loop -> monitor.accepting(this));
     for (int lane = 0; lane < LANES; lane++) {
       lanes.add(new PeerLinks(network, ModelNode::target, host, hello, this, 1 << 20));
     }
@@ -167,7 +175,7 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
     router.send(Frame.of(router.alloc(), Frame.LEADER_INFO, new LeaderInfo.Groups(groups)));
   }
 
-  /** Sends heartbeats, announcements and gossip for as long as {@code on} holds. */
+  /** Sends heartbeats, probes, announcements and gossip for as long as {@code on} holds. */
   void startPeriodicTraffic(BooleanSupplier on) {
     NodeHeartbeat.Settings settings =
         new NodeHeartbeat.Settings(
@@ -178,12 +186,17 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
             id, settings, world, ModelWorld.HEAP, lanes.getFirst(), quarantine, metrics);
     started.follow(maps.map(), world.monotonicNanos());
     heartbeat = started;
+    LinkMonitor monitor = Objects.requireNonNull(links);
+    monitor.start(new ProbedPeers(id, maps::map, started, new LeaderBroadcast()));
     host.repeat(
         random.nextLong(HEARTBEAT_NANOS),
         HEARTBEAT_NANOS,
         () -> {
           started.tick(world.monotonicNanos());
           heartbeat = on.getAsBoolean() ? started : null;
+          if (heartbeat == null) {
+            monitor.stop();
+          }
           return heartbeat != null;
         });
     host.repeat(

@@ -71,6 +71,8 @@
  *   <li>It is {@code catching-up}: after 1 s. To a node that: has caught up.
  *   <li>It is rebuilding its search indexes: after 1 s. To a node that: has its indexes and has
  *       caught up.
+ *   <li>Routers or replicas cannot use it, or only slowly: after 1 s. To a node that: has a better
+ *       {@code Reach} in that group, as {@code common.probe} measures it.
  * </ul>
  */
 package io.pontoon.node.lane.capacity;

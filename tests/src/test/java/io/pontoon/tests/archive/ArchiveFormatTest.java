@@ -47,7 +47,7 @@ final class ArchiveFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
   void anEncryptedArchiveOfEachReleaseIsRestored(String release) throws Exception {
     Catalog catalog = archiveOf(release);
     List<Flush> flushes = new ArrayList<>();

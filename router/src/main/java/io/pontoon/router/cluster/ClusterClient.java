@@ -13,6 +13,7 @@ import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
+import io.pontoon.common.protocol.LinkReport;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
@@ -151,7 +152,7 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public boolean dropsLarge(int node) {
-    return probed != null && probed.dropsLarge(node);
+    return probed != null && probed.state(node) == LinkReport.State.DROPS_LARGE;
   }
 
   @Override
@@ -393,7 +394,7 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public boolean isSuspected(int node) {
-    return finder.isSuspected(node);
+    return finder.isSuspected(node) || (probed != null && !probed.state(node).isUsable());
   }
 
   @Override

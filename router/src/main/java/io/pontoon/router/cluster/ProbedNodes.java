@@ -54,9 +54,9 @@ public final class ProbedNodes implements LinkMonitor.Process {
     monitor.suspect(node);
   }
 
-  /** Whether the link to a node is known to drop large packets. Any thread. */
-  boolean dropsLarge(int node) {
-    return monitor.own().to(node).state() == LinkReport.State.DROPS_LARGE;
+  /** The state of the link to a node. Any thread. */
+  LinkReport.State state(int node) {
+    return monitor.own().to(node).state();
   }
 
   @Override

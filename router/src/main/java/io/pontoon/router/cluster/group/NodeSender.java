@@ -61,7 +61,9 @@ public interface NodeSender {
     throw new IllegalArgumentException("nobody fetches long replies");
   }
 
-  /** Whether gossip has stopped hearing the node. Its connection may still look open. */
+  /**
+   * Whether gossip or the probes have stopped hearing the node. Its connection may still look open.
+   */
   default boolean isSuspected(int node) {
     return false;
   }

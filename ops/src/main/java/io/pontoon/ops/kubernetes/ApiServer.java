@@ -1,5 +1,6 @@
 package io.pontoon.ops.kubernetes;
 
+import io.pontoon.common.config.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -40,7 +41,7 @@ final class ApiServer {
   static URI address(Map<String, String> environment) {
     String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc");
     String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT_HTTPS", "443");
-    return URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+    return URI.create("https://" + HostPort.text(host, Integer.parseInt(port)));
   }
 
   boolean hasToken() {

@@ -70,8 +70,8 @@ public final class Secrets {
           || (i > 1 && words.get(i - 2).equalsIgnoreCase("auth"));
     }
     if (spec.has(Trait.SECRET_SETTINGS)) {
-      return ConfigOption.find(before) instanceof ConfigOption option
-          && option.scope() == ConfigOption.Scope.SECURITY;
+      ConfigOption option = ConfigOption.find(before);
+      return option != null && option.scope() == ConfigOption.Scope.SECURITY;
     }
     return spec.has(Trait.SECRET_ARGUMENTS) || (spec.has(Trait.SECRET_RULES) && i > 1);
   }

@@ -14,6 +14,7 @@ import io.pontoon.tests.harness.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ final class ConsoleBrowserTest {
   /** The state is that of a tiered cluster on Kubernetes, with long names and an archive. */
   @Test
   void namesPodsAndFitsTheScreen(@TempDir Path dir) throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", ConsoleBrowserTest::serveWithFixedState);
     server.start();
     try {

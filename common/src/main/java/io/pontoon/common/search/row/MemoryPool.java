@@ -19,8 +19,6 @@ public final class MemoryPool {
   /** Where the bytes above the limit count; null if the limit is firm. */
   private final @Nullable Surplus surplus;
 
-  private volatile long borrowed;
-
   /** A pool from which another may borrow up to its own limit, while {@code isOpen} holds. */
   public record Surplus(MemoryPool pool, BooleanSupplier isOpen) {}
 
@@ -50,76 +48,66 @@ public final class MemoryPool {
     return new MemoryPool(limit / divisor, List.of(this, other), surplus);
   }
 
-  /** The bytes that count against this pool and its parents. */
+  /** The bytes in use, including borrowed ones. */
   public long used() {
     return used.get();
   }
 
-  /** The bytes that count against the surplus instead. */
+  /** The bytes that count against the surplus instead of the parent pools. */
   public long borrowed() {
-    return borrowed;
+    return excess(used.get());
   }
 
+  private long excess(long total) {
+    return Math.max(0, total - limit);
+  }
+
+  /** The other pools are charged first, and are refunded if another thread has changed this one. */
   void take(long bytes) {
-    if (surplus == null) {
-      takeOwn(bytes);
-    } else {
-      takeOrBorrow(bytes, surplus);
-    }
-  }
-
-  private synchronized void takeOrBorrow(long bytes, Surplus from) {
-    long excess = Math.max(0, used.get() + bytes - limit);
-    if (excess > 0 && !from.isOpen.getAsBoolean()) {
-      throw exhausted(limit);
-    } else if (borrowed + excess > limit) {
-      throw exhausted(2 * limit);
-    }
-    from.pool.take(excess);
-    try {
-      takeOwn(bytes - excess);
-    } catch (SearchException exhausted) {
-      from.pool.give(excess);
-      throw exhausted;
-    }
-    borrowed = borrowed + excess;
-  }
-
-  private static SearchException exhausted(long bytes) {
-    return new SearchException(
-        "Aggregations and cursors need more than "
-            + bytes
-            + " bytes; narrow the query, load fewer fields or delete cursors");
-  }
-
-  private void takeOwn(long bytes) {
-    if (used.addAndGet(bytes) > limit) {
-      used.addAndGet(-bytes);
-      throw exhausted(limit);
-    }
-    int taken = 0;
-    try {
-      for (; taken < wholes.size(); taken++) {
-        wholes.get(taken).take(bytes);
+    while (true) {
+      long before = used.get();
+      long borrowed = excess(before + bytes) - excess(before);
+      long allowed =
+          borrowed > 0 && surplus != null && surplus.isOpen.getAsBoolean() ? 2 * limit : limit;
+      if (before + bytes > allowed) {
+        throw new SearchException(
+            "Aggregations and cursors need more than "
+                + allowed
+                + " bytes; narrow the query, load fewer fields or delete cursors");
       }
-    } catch (SearchException exhausted) {
-      wholes.subList(0, taken).forEach(whole -> whole.give(bytes));
-      used.addAndGet(-bytes);
-      throw exhausted;
+      charge(bytes - borrowed, borrowed);
+      if (used.compareAndSet(before, before + bytes)) {
+        return;
+      }
+      refund(bytes - borrowed, borrowed);
     }
   }
 
   void give(long bytes) {
-    long own = surplus == null ? bytes : bytes - repay(bytes, surplus);
-    used.addAndGet(-own);
-    wholes.forEach(whole -> whole.give(own));
+    long before = used.getAndAdd(-bytes);
+    long repaid = excess(before) - excess(before - bytes);
+    refund(bytes - repaid, repaid);
   }
 
-  /** Returns how many of these bytes were borrowed. */
-  private synchronized long repay(long bytes, Surplus to) {
-    long repaid = Math.min(bytes, borrowed);
-    borrowed = borrowed - repaid;
-    to.pool.give(repaid);
-    return repaid;
+  private void charge(long own, long borrowed) {
+    int taken = 0;
+    try {
+      for (; taken < wholes.size(); taken++) {
+        wholes.get(taken).take(own);
+      }
+      if (surplus != null) {
+        surplus.pool.take(borrowed);
+      }
+    } catch (SearchException exhausted) {
+      wholes.subList(0, taken).forEach(whole -> whole.give(own));
+      throw exhausted;
+    }
+  }
+
+  private void refund(long own, long borrowed) {
+    wholes.forEach(whole -> whole.give(own));
+    if (surplus != null) {
+      surplus.pool.give(borrowed);
+    }
   }
 }

@@ -26,6 +26,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.protocol.NodeData;
 import io.pontoon.common.protocol.NodeStatus;
+import io.pontoon.common.protocol.Probe;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
@@ -227,6 +228,9 @@ public final class FakeCluster implements AutoCloseable {
 
     @Override
     public void onUp(PeerChannel peer) {
+      if (peer.hello().isOfProbes()) {
+        return;
+      }
       routers.add(peer);
       List<LeaderInfo> leaders = new ArrayList<>();
       groups.forEach(
@@ -242,6 +246,12 @@ public final class FakeCluster implements AutoCloseable {
     @Override
     public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
       if (silent || kind == Frame.GOSSIP) {
+        return;
+      }
+      if (kind == Frame.PROBE) {
+        Probe probe = Frame.message(Probe.class, body);
+        Probe reply = new Probe(probe.number(), id, List.of(), List.of(), probe.padding());
+        from.send(Frame.of(ByteBufAllocator.DEFAULT, Frame.PROBE, reply));
         return;
       }
       if (kind == Frame.MAP_REQUEST) {

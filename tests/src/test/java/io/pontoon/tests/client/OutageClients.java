@@ -8,6 +8,7 @@ import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,11 @@ import redis.clients.jedis.JedisPool;
  * reports "connecting", and then "ok" or a failure for each round.
  */
 final class OutageClients implements AutoCloseable {
+  static final List<String> ALL = List.of("bullmq", "redis-py", "jedis", "lettuce", "sidekiq");
+
+  /** The libraries that try again if their first login fails. The others report it and give up. */
+  static final List<String> RETRYING = List.of("bullmq", "redis-py", "jedis");
+
   private static final Path APPS = Path.of("apps");
   private static final int LINES_KEPT = 8;
   private static final int GOOD_ROUNDS = 3;
@@ -60,19 +66,22 @@ final class OutageClients implements AutoCloseable {
   }
 
   /** Starts one application of each library, and returns when all have begun to connect. */
-  void start(String when, int port) throws IOException {
-    for (Map.Entry<String, List<String>> program : programs.entrySet()) {
-      startProgram(program.getKey() + "-" + when, program.getValue(), port);
+  void start(List<String> libraries, String when, String url) throws IOException {
+    for (String library : libraries) {
+      String name = library + "-" + when;
+      switch (library) {
+        case "lettuce" -> startThread(name, () -> lettuce(name, url));
+        case "jedis" -> startThread(name, () -> jedis(name, url));
+        default -> startProgram(name, programs.get(library), url);
+      }
     }
-    startThread("lettuce-" + when, () -> lettuce("lettuce-" + when, port));
-    startThread("jedis-" + when, () -> jedis("jedis-" + when, port));
     Await.until(this::toString, Await.PATIENCE, this::haveAllReported);
   }
 
-  private void startProgram(String name, List<String> command, int port) throws IOException {
+  private void startProgram(String name, List<String> command, String url) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true);
-    builder.environment().putAll(Map.of("NAME", name, "REDIS_URL", "redis://127.0.0.1:" + port));
+    builder.environment().putAll(Map.of("NAME", name, "REDIS_URL", url));
     Process process = builder.start();
     processes.add(process);
     startThread(
@@ -91,17 +100,17 @@ final class OutageClients implements AutoCloseable {
         .start(application);
   }
 
-  private void lettuce(String name, int port) {
+  private void lettuce(String name, String url) {
     report(name, "connecting");
-    RedisClient client = RedisClient.create("redis://127.0.0.1:" + port + "/1?clientName=" + name);
+    RedisClient client = RedisClient.create(url + "/1?clientName=" + name);
     closers.add(client::close);
     RedisCommands<String, String> commands = client.connect().sync();
     repeat(name, commands::set, commands::get);
   }
 
-  private void jedis(String name, int port) {
+  private void jedis(String name, String url) {
     report(name, "connecting");
-    try (JedisPool pool = new JedisPool("127.0.0.1", port)) {
+    try (JedisPool pool = new JedisPool(URI.create(url))) {
       repeat(
           name,
           (key, value) -> {

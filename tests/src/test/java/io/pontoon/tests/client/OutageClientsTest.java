@@ -1,6 +1,10 @@
 package io.pontoon.tests.client;
 
+import static io.pontoon.tests.client.OutageClients.ALL;
+import static io.pontoon.tests.client.OutageClients.RETRYING;
+
 import io.pontoon.ops.client.Probe;
+import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.TestCluster;
@@ -23,29 +27,42 @@ class OutageClientsTest {
   /** Longer than any library's pause between two attempts. */
   private static final Duration RECOVERY = Duration.ofMinutes(2);
 
+  /** The application's user in the production guide. */
+  private static final String RULES_OF_APP = "~* &* +@all -@admin -@dangerous +info";
+
   @TempDir private Path dir;
 
   @Test
   void allWorkAfterAnOutageOfThirtySeconds() throws IOException {
     try (OutageClients clients = new OutageClients(dir);
         TestCluster cluster = TestCluster.start(3, 2)) {
-      clients.start("before", cluster.port());
+      try (RespConnection admin = cluster.connect()) {
+        admin.ask(("ACL SETUSER app on >secret " + RULES_OF_APP).split(" ", -1));
+      }
+      clients.start(ALL, "before", asApp(cluster.port()));
       clients.awaitWorking(RECOVERY);
 
       cluster.kill("node1");
       cluster.kill("node2");
-      clients.start("during", cluster.port());
-      clients.start("at-a-new-router", startRouter(cluster));
+      clients.start(ALL, "during", asApp(cluster.port()));
+      clients.start(ALL, "at-a-new-router", asApp(startRouter(cluster)));
       Await.elapse(HALF_OF_THE_OUTAGE);
 
       cluster.kill("node3");
-      clients.start("at-a-router-without-a-map", startRouter(cluster));
+      int withoutMap = startRouter(cluster);
+      clients.start(ALL, "without-a-map", "redis://127.0.0.1:" + withoutMap);
+      // The users are in the map, so this router must refuse every password.
+      clients.start(RETRYING, "with-a-password-but-no-map", asApp(withoutMap));
       Await.elapse(HALF_OF_THE_OUTAGE);
 
       cluster.heal();
-      clients.start("after", cluster.port());
+      clients.start(ALL, "after", asApp(cluster.port()));
       clients.awaitWorking(RECOVERY);
     }
+  }
+
+  private static String asApp(int port) {
+    return "redis://app:secret@127.0.0.1:" + port;
   }
 
   /** Starts another router, and returns its port as soon as that takes connections. */

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,6 +40,10 @@ public final class ProductionCluster implements AutoCloseable {
 
   /** Leaders have settled when they stay for this long; a first leader hands over after 5 s. */
   private static final long SETTLED_NANOS = 7_000_000_000L;
+
+  /** These warnings stay for minutes after their cause has ended. */
+  private static final Pattern ABOUT_THE_PAST =
+      Pattern.compile("^warning (Elections|Slow|WritesUnknown):");
 
   private final Setup setup;
   private final Hosts hosts;
@@ -233,7 +238,8 @@ public final class ProductionCluster implements AutoCloseable {
     try {
       for (int router : routers()) {
         HealthReport verdict = verdict(router);
-        if (!verdict.level().equals("ok")) {
+        if (verdict.isDown()
+            || !verdict.problems().stream().allMatch(ABOUT_THE_PAST.asPredicate())) {
           return "router" + router + " reports " + verdict.text();
         }
       }

@@ -16,6 +16,7 @@ import io.pontoon.common.topology.Neighbors;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -55,7 +56,7 @@ public final class LinkMonitor {
   private static final int SHOWN_MAX = 64;
 
   /** What the monitor needs to know about its process. Called on the first loop. */
-  public interface Process {
+  public interface Local {
     /** The nodes to probe now; none before the cluster's version has probes. */
     BitSet nodes(long now);
 
@@ -115,7 +116,7 @@ public final class LinkMonitor {
     this.published = new Published(none, LinkView.EMPTY, List.of(), List.of());
   }
 
-  public void start(Process process) {
+  public void start(Local process) {
     lags.forEach(LoopLag::start);
     loop.execute(
         () -> {
@@ -205,14 +206,14 @@ public final class LinkMonitor {
 
   /** The work on the first loop. */
   private final class Running implements ProbedLink.Owner {
-    private final Process process;
+    private final Local process;
     private long tickedAt = clock.monotonicNanos();
     private long settledAt;
 
     /** Whether the nodes should get the reports without waiting for the next probe. */
     private boolean hasNews;
 
-    Running(Process process) {
+    Running(Local process) {
       this.process = process;
     }
 
@@ -251,7 +252,7 @@ public final class LinkMonitor {
       }
       for (int node : List.copyOf(links.keySet())) {
         if (!nodes.get(node)) {
-          links.remove(node).close();
+          Objects.requireNonNull(links.remove(node)).close();
           budget.recovered(node);
         }
       }

@@ -380,12 +380,16 @@ public final class NodeCore {
           controller.onReport(id(), report.get());
         });
     NodeMeters.gauges(metrics, controller);
+    measureVitals(controller);
+    return new ControllerEndpoint(
+        controller, around, ports.controller(), ports.files(), nodeIdentity::isThere, report);
+  }
+
+  private void measureVitals(Controller controller) {
     vitals =
         new VitalsMeter(
             ports, metrics, lanes, linkMonitor, membership::members, controller::hotSlots);
     lanes.vitals(vitals);
-    return new ControllerEndpoint(
-        controller, around, ports.controller(), ports.files(), nodeIdentity::isThere, report);
   }
 
   private WarmUp warmUp() {

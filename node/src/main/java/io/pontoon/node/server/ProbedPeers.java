@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record ProbedPeers(
     int self, Supplier<ClusterMap> maps, NodeHeartbeat heartbeat, LeaderBroadcast broadcast)
-    implements LinkMonitor.Process {
+    implements LinkMonitor.Local {
   @Override
   public BitSet nodes(long now) {
     ClusterMap map = maps.get();

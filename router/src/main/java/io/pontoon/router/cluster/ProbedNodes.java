@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * the first loop, except for the methods that say otherwise.
  */
 @NullMarked
-public final class ProbedNodes implements LinkMonitor.Process {
+public final class ProbedNodes implements LinkMonitor.Local {
   private static final long TROUBLE_NANOS = 60_000_000_000L;
   private static final long LEADERS_VALID_NANOS = 2_000_000_000L;
 

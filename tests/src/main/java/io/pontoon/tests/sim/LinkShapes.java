@@ -47,7 +47,7 @@ public final class LinkShapes {
 
   /** Impairs one direction of a link for a while, or until the network is healed. */
   public void impair(SimProcess from, SimProcess to, LinkShape shape, long nanos) {
-    if (from == to) {
+    if (from.equals(to)) {
       return;
     }
     Impairment added = new Impairment(from.index() * processes + to.index(), shape);

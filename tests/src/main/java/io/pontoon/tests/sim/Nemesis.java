@@ -148,9 +148,8 @@ public final class Nemesis {
           members.strike(fault, chance);
       case VOLATILE_EVICTION, ALLKEYS_EVICTION, OUT_OF_MEMORY -> memory.strike(fault, chance);
       case MAXMEMORY, ARCHIVE, SEARCH, UPGRADE, USERS, MESSAGES -> {} // See WorldClients.
-      case TIERING -> {} // See SimTiering.
+      case TIERING, OUTAGES -> {} // See SimTiering and AvailabilityCheck.
       case BAD_LINK -> network.shapes().strike(fault, mostlyTarget(chance), any(chance), chance);
-      case OUTAGES -> {} // See AvailabilityCheck.
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);
     }

@@ -59,6 +59,8 @@
  *   <li>Search: against a scan of all documents: each acknowledged match is returned once, and no
  *       aborted or overwritten version; every index becomes complete; with the default deadline, a
  *       query fails only if a fault has hit a majority, a router, or arbitrary links.
+ *   <li>Availability, in worlds with {@code outages}: while one zone, host or link has failed,
+ *       every router that could be served is, and the others are not ready.
  *   <li>Liveness: after the faults end, groups answer within 15 simulated seconds, and replicas and
  *       placement converge within 120; a process is restarted only if it and all nodes that it
  *       knows have new addresses.

@@ -239,11 +239,12 @@ final class NetworkFaults {
 
   private double move(ProductionCluster cluster) throws Exception {
     fill(cluster);
-    try (SteadyClients clients = warmClients(cluster, List.of(1), SteadyClients.SMALL)) {
+    try (SteadyClients clients = warmClients(cluster, List.of(1), SteadyClients.SMALL);
+        RespConnection admin = cluster.connectAsAdmin(1)) {
       double start = Run.seconds();
       Duration used = cluster.hosts().processorTime();
-      cluster.ask(1, "SHARDS", "ADD", "1");
-      boolean isDone = cluster.await(PATIENCE, () -> hasSplit(cluster));
+      admin.ask("SHARDS", "ADD", "1");
+      boolean isDone = cluster.await(PATIENCE, () -> hasSplit(cluster, admin));
       double seconds = Run.seconds() - start;
       used = cluster.hosts().processorTime().minus(used);
       run.log("all processes used %.1f s of processor time".formatted(used.toMillis() / 1e3));
@@ -252,9 +253,8 @@ final class NetworkFaults {
     }
   }
 
-  private static boolean hasSplit(ProductionCluster cluster) {
-    Run.pause(150); // Each question takes a TLS handshake from the cluster's processors.
-    List<String> status = cluster.ask(1, "REBALANCE", "STATUS");
+  private static boolean hasSplit(ProductionCluster cluster, RespConnection admin) {
+    List<String> status = admin.ask("REBALANCE", "STATUS").lines();
     return status.get(status.indexOf("slots_left") + 1).equals("0")
         && cluster.leaders(1).size() == 2;
   }

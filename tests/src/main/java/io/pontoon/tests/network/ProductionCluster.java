@@ -150,6 +150,10 @@ public final class ProductionCluster implements AutoCloseable {
     return connect(router, app);
   }
 
+  public RespConnection connectAsAdmin(int router) {
+    return connect(router, admin);
+  }
+
   private RespConnection connect(int router, Access access) {
     Endpoint endpoint =
         new Endpoint(new HostPort(hosts.address(router), GuideFiles.CLIENT_PORT), access);
@@ -158,7 +162,7 @@ public final class ProductionCluster implements AutoCloseable {
 
   /** Sends a command as the administrator, and returns its reply's lines; throws for an error. */
   public List<String> ask(int router, String... command) {
-    try (RespConnection connection = connect(router, admin)) {
+    try (RespConnection connection = connectAsAdmin(router)) {
       return connection.ask(command).lines();
     }
   }
@@ -204,7 +208,7 @@ public final class ProductionCluster implements AutoCloseable {
   public List<String> keyOfEachGroup(String prefix) {
     int groups = leaders(1).size();
     Map<String, String> keys = new TreeMap<>();
-    try (RespConnection connection = connect(1, admin)) {
+    try (RespConnection connection = connectAsAdmin(1)) {
       for (int number = 0; keys.size() < groups; number++) {
         if (number == 1_000 * groups) {
           throw new IllegalStateException("only these groups have slots: " + keys.keySet());

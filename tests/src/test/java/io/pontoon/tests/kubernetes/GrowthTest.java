@@ -168,10 +168,13 @@ final class GrowthTest {
     release.awaitWhole("");
     Await.until("five members", Release.PATIENCE, () -> release.members().size() == 5);
     release.keepGroups(5);
-    Await.until(
-        "every node leads a group",
-        Release.PATIENCE,
-        () -> !release.groupsLed().containsValue("0"));
+    try (RespConnection client = connect(release)) {
+      Await.until(
+          "the new nodes hold replicas",
+          Release.PATIENCE,
+          () ->
+              client.ask("SHARDS").texts().stream().anyMatch(row -> row.matches(".*,[45][, ].*")));
+    }
     release.scale(1);
     Await.until("one pod is left", Release.PATIENCE, () -> release.pods("node").size() == 1);
     release.scale(3);

@@ -38,6 +38,7 @@ final class ProductionValuesTest {
   /** A test machine cannot reserve a production cluster's processors. */
   private static final String SMALL =
       " --set nodes.resources.requests.cpu=100m,nodes.resources.requests.memory=1Gi"
+          + " --set nodes.resources.limits.memory=1Gi,routers.resources.limits.memory=1Gi"
           + " --set routers.resources.requests.cpu=100m,routers.replicas=1 --timeout 7m";
 
   private static final String CLIENT =

@@ -14,7 +14,6 @@ import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.net.PeerNetwork;
-import io.pontoon.common.probe.LinkMonitor;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.topology.ClusterMap;
@@ -284,8 +283,7 @@ public final class RouterCore {
 
   /** Whether this router cannot use some leader, while another router may. Any thread. */
   public boolean isCutOff() {
-    LinkMonitor links = membership.links();
-    return Readiness.othersAreBetterOff(links.own(), links.view().reports(), members());
+    return clientGateway.isCutOff();
   }
 
   /** Becomes a member of the cluster; once clients can reach it. */
@@ -296,7 +294,7 @@ public final class RouterCore {
   /** As {@link #join()}, and announces the address of a Sentinel port. */
   void join(String sentinel, String clients) {
     activity.join(membership.network(), membership::members, membership::hasMemberList);
-    clientGateway.probeLinks(membership.links());
+    clientGateway.probeLinks(membership.links(), membership::members);
     membership.join(clients, sentinel, node -> clientGateway.askForMap(node.id(), node.mapEpoch()));
   }
 

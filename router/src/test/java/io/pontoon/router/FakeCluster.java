@@ -250,7 +250,7 @@ public final class FakeCluster implements AutoCloseable {
       }
       if (kind == Frame.PROBE) {
         Probe probe = Frame.message(Probe.class, body);
-        Probe reply = new Probe(probe.number(), id, List.of(), List.of(), probe.padding());
+        Probe reply = new Probe(probe.number(), id, List.of(), List.of(), false, probe.padding());
         from.send(Frame.of(ByteBufAllocator.DEFAULT, Frame.PROBE, reply));
         return;
       }

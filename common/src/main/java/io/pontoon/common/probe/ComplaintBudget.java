@@ -1,7 +1,5 @@
 package io.pontoon.common.probe;
 
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,30 +9,42 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ComplaintBudget {
-  static final int FREE_STRIKES = 3;
-  static final long WAIT_NANOS = 30_000_000_000L;
-  static final long CALM_NANOS = 20_000_000_000L;
+  private static final int FREE_STRIKES = 3;
+  private static final long WAIT_NANOS = 30_000_000_000L;
+  private static final long CALM_NANOS = 20_000_000_000L;
   private static final int DOUBLINGS_MAX = 4;
 
-  /** The nodes whose links have failed with a strike, and have not recovered. */
-  private final Set<Integer> failing = new TreeSet<>();
+  /** Links that fail this close together have one cause, and are one strike. */
+  private static final long SAME_NANOS = 1_500_000_000L;
 
   private int strikes;
   private long struckAt;
+  private boolean mayRefund;
   private long calm;
 
-  void strike(int node, long now) {
-    failing.add(node);
-    strikes = Math.min(strikes + 1, FREE_STRIKES + 1 + DOUBLINGS_MAX);
-    struckAt = now;
+  void strike(long now) {
+    if (!isRecent(now)) {
+      strikes = Math.min(strikes + 1, FREE_STRIKES + 1 + DOUBLINGS_MAX);
+      struckAt = now;
+      mayRefund = true;
+    }
   }
 
-  void recovered(int node) {
-    failing.remove(node);
+  /** Takes back a recent strike, because all links have failed, which moves no leader. */
+  void refund(long now) {
+    if (isRecent(now)) {
+      strikes--;
+      mayRefund = false;
+    }
   }
 
-  void elapse(long nanos) {
-    calm += strikes > 0 && failing.isEmpty() ? nanos : 0;
+  private boolean isRecent(long now) {
+    return mayRefund && strikes > 0 && now - struckAt < SAME_NANOS;
+  }
+
+  /** Counts time in which the process could use all leaders. */
+  void calmFor(long nanos) {
+    calm += strikes > 0 ? nanos : 0;
     if (calm >= CALM_NANOS) {
       calm = 0;
       strikes--;

@@ -20,7 +20,7 @@ final class LinkHistory {
   private static final long UNSTABLE_NANOS_MAX = 120_000_000_000L;
 
   /** A longer round trip becomes the usual one after one to two of these periods. */
-  private static final long USUAL_NANOS = 12 * 3_600_000_000_000L;
+  private static final long USUAL_NANOS = 3_600_000_000_000L;
 
   private final long[] samples = new long[SAMPLES];
   private long sampled;

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +76,11 @@ public final class LinkMonitor {
 
   /** What other threads may read. */
   private record Published(
-      LinkReport own, LinkView view, List<LinkReport> relayable, List<Integer> leaders) {}
+      LinkReport own,
+      LinkView view,
+      List<LinkReport> relayable,
+      List<Integer> leaders,
+      boolean knowsServedRouter) {}
 
   private final Hello self;
   private final long run;
@@ -90,6 +93,7 @@ public final class LinkMonitor {
   private final ReceivedReports received = new ReceivedReports();
   private final ComplaintBudget budget = new ComplaintBudget();
   private final Set<Integer> suspected = new ConcurrentSkipListSet<>();
+  private final Set<Integer> broken = new ConcurrentSkipListSet<>();
   private volatile Published published;
   private volatile boolean stopped;
   private @Nullable Running running;
@@ -113,7 +117,7 @@ public final class LinkMonitor {
     this.clock = clock;
     this.lags = loops.stream().map(each -> new LoopLag(each, clock)).toList();
     LinkReport none = new LinkReport(self.role(), self.id(), 0, 0, false, false, List.of(), 0);
-    this.published = new Published(none, LinkView.EMPTY, List.of(), List.of());
+    this.published = new Published(none, LinkView.EMPTY, List.of(), List.of(), false);
   }
 
   public void start(Local process) {
@@ -158,9 +162,20 @@ public final class LinkMonitor {
         .count();
   }
 
-  /** Reports that another connection to the node is silent or has broken. */
+  /** Reports that another connection to the node is silent. */
   public void suspect(int node) {
     suspected.add(node);
+  }
+
+  /** Reports that another connection to the node has broken, or cannot be made. */
+  public void onBroken(int node) {
+    suspected.add(node);
+    broken.add(node);
+  }
+
+  /** Whether most nodes may be on the other side of a partition. Only on the first loop. */
+  public boolean areMostSilent() {
+    return 2 * links.values().stream().filter(ProbedLink::isSilent).count() > links.size();
   }
 
   /** The probe connection to a node, if it works. Only on the first loop. */
@@ -175,22 +190,19 @@ public final class LinkMonitor {
   }
 
   Probe reply(Hello to, Probe probe) {
-    List<LinkReport> reports =
-        to.role().process() == Hello.Role.NODE
-            ? reportsFor((int) to.id())
-            : reports(LinkReport::stranded);
-    int padding = Math.min(probe.padding().length, ProbedLink.PADDING_BYTES);
-    return new Probe(probe.number(), run, reports, published.leaders, new byte[padding]);
-  }
-
-  private List<LinkReport> reportsFor(int node) {
-    return reports(report -> self.role() == Hello.Role.NODE && !report.to(node).state().isUsable());
-  }
-
-  private List<LinkReport> reports(Predicate<LinkReport> relayed) {
     Published now = published;
-    return Stream.concat(
-            Stream.of(now.own), now.relayable.stream().filter(relayed).limit(RELAYED_MAX))
+    List<LinkReport> reports =
+        to.role().process() == Hello.Role.NODE ? reportsFor((int) to.id()) : List.of(now.own);
+    byte[] padding = new byte[Math.min(probe.padding().length, ProbedLink.PADDING_BYTES)];
+    return new Probe(probe.number(), run, reports, now.leaders, now.knowsServedRouter, padding);
+  }
+
+  /** This process's report and, from a node, those of the processes that cannot use that node. */
+  private List<LinkReport> reportsFor(int node) {
+    Published now = published;
+    Stream<LinkReport> relayed =
+        now.relayable.stream().filter(report -> !report.to(node).state().isUsable());
+    return Stream.concat(Stream.of(now.own), relayed.limit(now.own.isOfRouter() ? 0 : RELAYED_MAX))
         .toList();
   }
 
@@ -226,13 +238,18 @@ public final class LinkMonitor {
       loop.schedule(this::tick, TICK_NANOS);
       long now = clock.monotonicNanos();
       boolean hasStalled = now - tickedAt > STALL_NANOS;
-      budget.elapse(now - tickedAt);
+      if (published.leaders.stream().allMatch(node -> own().to(node).state().isUsable())) {
+        budget.calmFor(now - tickedAt);
+      }
       tickedAt = now;
       follow(process.nodes(now), now);
       links.forEach(
           (node, link) -> {
             if (suspected.remove(node)) {
               link.suspect();
+            }
+            if (broken.remove(node)) {
+              link.renew(now);
             }
             if (hasStalled || process.isPaused(node, now)) {
               link.excuseWait(now);
@@ -253,7 +270,6 @@ public final class LinkMonitor {
       for (int node : List.copyOf(links.keySet())) {
         if (!nodes.get(node)) {
           Objects.requireNonNull(links.remove(node)).close();
-          budget.recovered(node);
         }
       }
       nodes.stream().forEach(node -> links.computeIfAbsent(node, this::connect));
@@ -285,7 +301,12 @@ public final class LinkMonitor {
       List<LinkReport> all = new ArrayList<>(received.all(now));
       all.add(own);
       published =
-          new Published(own, new LinkView(all), received.relayable(now), process.leaders(now));
+          new Published(
+              own,
+              new LinkView(all),
+              received.relayable(now),
+              process.leaders(now),
+              received.hasServedRouter());
     }
 
     private LinkReport report(List<Link> found, long lag, boolean stranded, long now) {
@@ -309,7 +330,7 @@ public final class LinkMonitor {
 
     @Override
     public Probe probe(int node, long number, int paddingBytes) {
-      return new Probe(number, run, reportsFor(node), List.of(), new byte[paddingBytes]);
+      return new Probe(number, run, reportsFor(node), List.of(), false, new byte[paddingBytes]);
     }
 
     @Override
@@ -325,13 +346,15 @@ public final class LinkMonitor {
       ProbedLink link = links.get(node);
       if (link != null && link.history().isUsable()) {
         log.info("the link to node {} works again", node);
-        budget.recovered(node);
         settledAt = usable == 1 && links.size() > 1 ? now + SETTLING_NANOS : settledAt;
         return;
       }
       log.info("the link to node {} does not answer probes", node);
-      if (now - settledAt >= 0 && published.leaders.contains(node)) {
-        budget.strike(node, now);
+      if (now - settledAt >= 0 && process.leaders(now).contains(node)) {
+        budget.strike(now);
+      }
+      if (usable == 0) {
+        budget.refund(now);
       }
       for (ProbedLink each : links.values()) {
         each.suspect(); // The fault may be this host's, and then all links should show it at once.

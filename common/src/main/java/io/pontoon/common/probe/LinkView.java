@@ -7,8 +7,10 @@ import io.pontoon.common.topology.GroupInfo;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** All link reports that one process has at one moment, including its own. Immutable. */
@@ -29,15 +31,15 @@ public final class LinkView {
     long excessMicros;
   }
 
-  private final List<LinkReport> reports;
   private final Map<Long, LinkReport> ofNodes = new HashMap<>();
   private final Map<Integer, Routers> routers = new HashMap<>();
 
   /** The nodes at either end of a link that has a fault or is long. */
   private final BitSet doubtful = new BitSet();
 
+  private final Set<Long> slowed = new HashSet<>();
+
   public LinkView(List<LinkReport> reports) {
-    this.reports = List.copyOf(reports);
     // A muted router is heard all the same if no other router could be harmed.
     boolean mayMute = reports.stream().anyMatch(each -> each.isOfRouter() && !each.muted());
     for (LinkReport report : reports) {
@@ -47,6 +49,9 @@ public final class LinkView {
         ofNodes.put(report.id(), report);
       }
       for (Link link : report.links()) {
+        if (link.state() == State.SLOW) {
+          slowed.add((long) link.node());
+        }
         if (link.state() != State.GOOD || link.roundTripMicros() >= Reach.SLOW_MICROS / 4) {
           doubt(link.node());
           doubt(report.isOfRouter() ? 0 : report.id());
@@ -83,8 +88,9 @@ public final class LinkView {
     }
   }
 
-  public List<LinkReport> reports() {
-    return reports;
+  /** Whether some link to the node has become slower than it was. */
+  public boolean hasSlowed(int node) {
+    return slowed.contains((long) node);
   }
 
   /** Whether the node's reach can be troubled in any group. It is cheaper than {@link #reach}. */

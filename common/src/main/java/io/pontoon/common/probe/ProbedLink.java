@@ -58,6 +58,8 @@ final class ProbedLink implements PeerHandler {
   /** When the wait for a reply began, which may be before there was a connection. */
   private long waitingSince;
 
+  private boolean wasClosedByNode;
+  private long connectedAt;
   private long sentAt;
   private long largeAt;
   private long largeInterval = LARGE_INTERVAL_NANOS;
@@ -82,6 +84,22 @@ final class ProbedLink implements PeerHandler {
   /** Makes the next probe a large one. */
   void suspect() {
     isSuspected = true;
+  }
+
+  /**
+   * Replaces an idle connection, because another one to the node has broken. A firewall may refuse
+   * new connections and still carry old ones.
+   */
+  void renew(long now) {
+    if (channel != null && !isWaiting && now - connectedAt >= TIMEOUT_NANOS) {
+      channel.close();
+      channel = null;
+    }
+  }
+
+  /** Whether the link fails without a sign that the node has ended, as across a partition. */
+  boolean isSilent() {
+    return !history.isUsable() && !wasClosedByNode;
   }
 
   /** Restarts the timeout, because one of the two processes could not work. */
@@ -138,7 +156,9 @@ final class ProbedLink implements PeerHandler {
   @Override
   public void onUp(PeerChannel peer) {
     channel = peer;
+    wasClosedByNode = false;
     long now = clock.monotonicNanos();
+    connectedAt = now;
     if (!isWaiting || !history.isUsable()) {
       waitingSince = now;
     }
@@ -147,6 +167,7 @@ final class ProbedLink implements PeerHandler {
 
   @Override
   public void onDown(PeerChannel peer) {
+    wasClosedByNode = channel != null;
     channel = null;
     isSuspected = true;
   }

@@ -43,6 +43,11 @@ public record Reach(
   private static final Comparator<Reach> BY_RISK =
       Comparator.comparingInt(Reach::peersCut).thenComparingInt(Reach::unstable);
 
+  public Reach withoutDelay() {
+    return new Reach(
+        lacksMajority, routersCut, firstRouterCut, mutedCut, peersCut, unstable, majorityMicros, 0);
+  }
+
   /** Whether another node could have a better reach. */
   public boolean isTroubled() {
     return lacksMajority

@@ -62,6 +62,11 @@ final class ReceivedReports {
         .toList();
   }
 
+  boolean hasServedRouter() {
+    return reports.values().stream()
+        .anyMatch(each -> each.report.isOfRouter() && !each.report.stranded());
+  }
+
   long lagNanos(int node) {
     Received known = reports.get(new Reporter(Hello.Role.NODE, node));
     return known == null ? 0 : known.report.lagMicros() * 1_000L;

@@ -12,12 +12,18 @@ import org.jspecify.annotations.NullMarked;
  * @param reports the sender's own, and those that it relays
  * @param leaders the nodes that lead data groups, as far as a replying node knows; 0 stands for a
  *     group without a leader
+ * @param knowsServedRouter whether a replying node hears a router that is not stranded
  * @param padding makes the message longer than one packet; the reply has as much
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // A wire message, which is never compared.
 public record Probe(
-    long number, long run, List<LinkReport> reports, List<Integer> leaders, byte[] padding) {
+    long number,
+    long run,
+    List<LinkReport> reports,
+    List<Integer> leaders,
+    boolean knowsServedRouter,
+    byte[] padding) {
   public Probe {
     reports = List.copyOf(reports);
     leaders = List.copyOf(leaders);

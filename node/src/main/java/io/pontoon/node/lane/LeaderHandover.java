@@ -186,7 +186,9 @@ final class LeaderHandover {
     }
     Fitness fitness = inGroup(ofNode, replica);
     if (!anyBetterOff(replica, fitness)
-        || (fitness.has(Fitness.DISK_FULL) && !othersCanCommit(replica))) {
+        || (fitness.has(Fitness.DISK_FULL)
+            && fitness.reach().routersCut() == 0
+            && !othersCanCommit(replica))) {
       return 0;
     }
     List<Integer> able = new ArrayList<>();

@@ -1,6 +1,8 @@
 package io.pontoon.node.placement;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
 import org.jspecify.annotations.NullMarked;
 
 /** The options of {@code CONFIG SET} that placement follows. */
@@ -16,6 +18,15 @@ public final class PlacementOptions {
   public static final String MIN_SHARDS = "min-shards";
 
   private PlacementOptions() {}
+
+  /** Whether {@code FAILOVER} or {@code leader-zone} asks for this node as the group's leader. */
+  public static boolean isChosenLeader(ClusterMap map, int node, GroupInfo group) {
+    NodeInfo info = map.node(node);
+    String zone = map.settings().text(LEADER_ZONE);
+    return (info != null && !zone.isEmpty() && zone.equals(info.zone()))
+        || (map.ring().manualLeaders().contains(group.id())
+            && group.replicas().getFirst().node() == node);
+  }
 
   public static boolean hasAutoShards(ClusterMap map) {
     return map.settings().text(AUTO_SHARDS).equals("yes");

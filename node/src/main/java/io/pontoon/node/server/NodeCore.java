@@ -42,6 +42,7 @@ import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.lane.wire.TransferLimit;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.placement.PlacementOptions;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.server.directory.CurrentMap;
 import io.pontoon.node.server.directory.Fork;
@@ -239,7 +240,8 @@ public final class NodeCore {
         new InetSocketAddress(config.get(NodeConfig.NODE_BIND), config.get(NodeConfig.NODE_PORT));
     Relocations relocations =
         new Relocations(() -> membership.moved(maps.map()), membership.finder(), lanes);
-    lanes.watchLinks(linkMonitor);
+    lanes.watchLinks(
+        linkMonitor, (node, group) -> PlacementOptions.isChosenLeader(maps.map(), node, group));
     nodeIdentity.attach(lanes, controllerEndpoint, standing, relocations);
     listener =
         membership

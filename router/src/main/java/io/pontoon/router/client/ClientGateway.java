@@ -10,6 +10,7 @@ import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
+import io.pontoon.common.membership.Member;
 import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * All clients of a router, and their event loops. Creates no thread and no socket: {@link #accept}
@@ -60,6 +62,7 @@ public final class ClientGateway {
   private final Clock clock;
   private final Metrics metrics;
   private final Clients clients;
+  private volatile ProbedNodes probedNodes;
   private final List<RouterLoop> loopList = new ArrayList<>();
   private final List<Connections> connections = new ArrayList<>();
 
@@ -192,14 +195,20 @@ public final class ClientGateway {
     }
   }
 
+  /** See {@link ProbedNodes#isCutOff}. Any thread. */
+  public boolean isCutOff() {
+    return probedNodes != null && probedNodes.isCutOff();
+  }
+
   /** Starts probing the links to the nodes, after {@link #connect}. Any thread. */
-  public void probeLinks(LinkMonitor monitor) {
+  public void probeLinks(LinkMonitor monitor, Supplier<List<Member>> members) {
     RouterLoop first = loopList.getFirst();
     first
         .scheduler()
         .execute(
             () -> {
-              ProbedNodes probed = new ProbedNodes(monitor, first.clusterClient());
+              ProbedNodes probed = new ProbedNodes(monitor, first.clusterClient(), members);
+              probedNodes = probed;
               monitor.start(probed);
               for (RouterLoop loop : loopList) {
                 loop.scheduler().execute(() -> loop.clusterClient().probedBy(probed));

@@ -144,9 +144,13 @@ public final class ClusterClient implements NodeSender {
   }
 
   @Override
-  public void onTrouble(int node) {
+  public void onSilence(int node) {
+    suspect(node, false);
+  }
+
+  private void suspect(int node, boolean isBroken) {
     if (probed != null) {
-      probed.suspect(node, now());
+      probed.suspect(node, isBroken, now());
     }
   }
 
@@ -387,7 +391,7 @@ public final class ClusterClient implements NodeSender {
             ? Sent.DOWN
             : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
     if (sent == Sent.DOWN) {
-      onTrouble(node);
+      suspect(node, true);
     }
     return sent;
   }
@@ -521,7 +525,7 @@ public final class ClusterClient implements NodeSender {
 
   void onNodeDown(NodeLink node) {
     wake.run();
-    onTrouble(node.node());
+    suspect(node.node(), true);
     admin.onNodeDown(node.node());
     reserveRound.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());

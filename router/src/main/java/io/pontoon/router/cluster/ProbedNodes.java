@@ -1,6 +1,8 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.membership.Member;
 import io.pontoon.common.probe.LinkMonitor;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LinkReport;
 import io.pontoon.common.protocol.Probe;
 import io.pontoon.common.topology.ClusterMap;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,12 +26,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ProbedNodes implements LinkMonitor.Local {
   private static final long TROUBLE_NANOS = 60_000_000_000L;
-  private static final long LEADERS_VALID_NANOS = 2_000_000_000L;
+
+  /** A node's last reply is no longer valid when its next probe times out. */
+  private static final long LEADERS_VALID_NANOS = 1_400_000_000L;
 
   /** Leaders get this long to move to a node that this router can use. */
   private static final long STRANDED_NANOS = 2_500_000_000L;
 
-  private record Leaders(List<Integer> nodes, long at) {}
+  private record Leaders(List<Integer> nodes, boolean knowsServedRouter, long at) {}
 
   private final LinkMonitor monitor;
   private final ClusterClient first;
@@ -39,19 +44,35 @@ public final class ProbedNodes implements LinkMonitor.Local {
   /** What each node has last said about the leaders. */
   private final Map<Integer, Leaders> leaders = new TreeMap<>();
 
-  private boolean isUnserved;
-  private long unservedSince;
+  private final Supplier<List<Member>> members;
+  private long servedAt;
+  private boolean wasWorseOff;
+  private volatile boolean isCutOff;
 
   /** {@code first} is the client of the first loop. */
-  public ProbedNodes(LinkMonitor monitor, ClusterClient first) {
+  public ProbedNodes(LinkMonitor monitor, ClusterClient first, Supplier<List<Member>> members) {
+    this.members = members;
     this.monitor = monitor;
     this.first = first;
   }
 
-  /** Reports that a node is silent, or that a connection to it has failed. Any thread. */
-  void suspect(int node, long now) {
+  /** Reports that a node is silent, or that a connection to it has broken. Any thread. */
+  void suspect(int node, boolean isBroken, long now) {
     troubled.put(node, now);
-    monitor.suspect(node);
+    if (isBroken) {
+      monitor.onBroken(node);
+    } else {
+      monitor.suspect(node);
+    }
+  }
+
+  /**
+   * Whether this router has for some time been unable to use a leader, while another router may be
+   * able to. If all routers are stranded, they all stay ready: they still serve the other groups,
+   * and explain the outage. Any thread.
+   */
+  public boolean isCutOff() {
+    return isCutOff;
   }
 
   /** The state of the link to a node. Any thread. */
@@ -81,7 +102,7 @@ public final class ProbedNodes implements LinkMonitor.Local {
 
   @Override
   public void onReply(int node, Probe reply, long now) {
-    leaders.put(node, new Leaders(reply.leaders(), now));
+    leaders.put(node, new Leaders(reply.leaders(), reply.knowsServedRouter(), now));
   }
 
   @Override
@@ -94,10 +115,23 @@ public final class ProbedNodes implements LinkMonitor.Local {
   public boolean isStranded(LinkReport own, long now) {
     BitSet unusable = new BitSet();
     own.links().forEach(link -> unusable.set(link.node(), !link.state().isUsable()));
-    boolean wasUnserved = isUnserved;
-    isUnserved = !unusable.isEmpty() && isUnserved(unusable, leaders(now));
-    unservedSince = wasUnserved ? unservedSince : now;
-    return isUnserved && now - unservedSince >= STRANDED_NANOS;
+    boolean isStranded = !unusable.isEmpty() && isUnserved(unusable, leaders(now));
+    boolean isWorseOff = isStranded && mayOthersBeServed();
+    servedAt = wasWorseOff ? servedAt : now;
+    wasWorseOff = isWorseOff;
+    isCutOff = isWorseOff && now - servedAt >= STRANDED_NANOS;
+    return isStranded;
+  }
+
+  /** Routers that gossip has lost together with most nodes may be beyond a partition. */
+  private boolean mayOthersBeServed() {
+    return leaders.values().stream().anyMatch(Leaders::knowsServedRouter)
+        || (monitor.areMostSilent() && members.get().stream().anyMatch(ProbedNodes::isLostRouter));
+  }
+
+  private static boolean isLostRouter(Member member) {
+    return member.role() == Hello.Role.ROUTER
+        && (member.state() == Member.State.SUSPECT || member.state() == Member.State.DEAD);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.ZoneRisk;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.status.GroupView;
@@ -86,6 +87,15 @@ final class AvailabilityChecks {
               .formatted(
                   zone.isEmpty() ? "the nodes without a zone" : "zone " + zone,
                   Phrases.groups(stopped)));
+    }
+    List<NodeInfo> active = cluster.map().nodes().stream().filter(NodeInfo::isActive).toList();
+    if (active.stream().map(NodeInfo::zone).filter(zone -> !zone.isEmpty()).distinct().count()
+        > 1) {
+      findings.add(
+          Problem.ZONE_RISK,
+          WARNING,
+          active.stream().filter(n -> n.zone().isEmpty()).map(n -> facts.nodeName(n.id())).toList(),
+          "node.zone is missing on {}, so one zone may hold a majority unnoticed; set it there");
     }
   }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -41,6 +42,7 @@ public final class SimNetwork {
   /** How many cuts lie between two processes, one way. */
   private final int[] cuts;
 
+  private final BitSet refusing = new BitSet();
   private final LinkShapes shapes;
   private final long latency;
   private final NetworkQuality networkQuality = new NetworkQuality();
@@ -123,6 +125,11 @@ public final class SimNetwork {
     }
   }
 
+  /** Drops new connections in this direction until the network is healed; old ones go on. */
+  void refuseConnections(SimProcess from, SimProcess to) {
+    refusing.set(from.index() * processes + to.index());
+  }
+
   /** Cuts one direction for a while, or until the network is healed. */
   public void cutFor(SimProcess from, SimProcess to, long nanos) {
     if (nanos > 0) {
@@ -160,6 +167,7 @@ public final class SimNetwork {
   public void heal() {
     networkQuality.clear();
     shapes.heal();
+    refusing.clear();
     for (SimProcess from : world.processes()) {
       for (SimProcess to : world.processes()) {
         if (isCut(from, to)) {
@@ -225,7 +233,8 @@ public final class SimNetwork {
   void connect(SimLink link, SimThread thread, int port) {
     SimProcess from = thread.processRun().process();
     SimProcess to = world.node(port);
-    if (isCut(from, to) || isCut(to, from) || to.isDark()) {
+    boolean isRefused = refusing.get(from.index() * processes + to.index());
+    if (isCut(from, to) || isCut(to, from) || to.isDark() || isRefused) {
       thread.schedule(link::again, CONNECT_TIMEOUT);
       return;
     }

@@ -215,6 +215,58 @@ final class LinkFaultsTest extends Scenario {
   }
 
   @Test
+  void anOperatorCanChooseADistantLeaderUntilItsLinksSlowDown() {
+    Settings settings = new Settings(3, 2, 1, 2, 0, FaultKind.parse("outages,packed-leaders"));
+    LinkShape far = LinkShape.IDEAL.withDelay(20 * MILLI);
+    boot(Plan.draw(1, settings), () -> impair(world.nodes().getLast(), far));
+    pass(15 * SECOND);
+    call("FAILOVER 1 TO node3");
+    pass(15 * SECOND);
+    assertEquals(3, leader(1).id());
+
+    impair(leader(1), LinkShape.IDEAL.withDelay(50 * MILLI));
+    pass(15 * SECOND);
+    assertNotEquals(3, leader(1).id());
+  }
+
+  @Test
+  void routersStayReadyInAnOutageThatStrandsThemAll() {
+    startInZones();
+    router(2).die(SimProcess.End.KILLED);
+    router(2).start(); // Gossip keeps its first run as a dead router.
+    pass(10 * SECOND);
+    for (SimNode node : world.nodes().subList(1, 3)) {
+      node.downFor(LONG);
+      node.die(SimProcess.End.KILLED);
+    }
+    for (int step = 0; step < 100; step++) {
+      pass(100 * MILLI);
+      assertTrue(world.routers().stream().noneMatch(router -> router.core().isCutOff()));
+    }
+  }
+
+  @Test
+  void aLeaderMovesForARouterAlsoWhenAllNodesAreFull() {
+    startInZones(3, 1, config -> config.with(NodeConfig.MEMORY_MAX, 1L << 20));
+    for (int i = 0; !call("SETRANGE " + i + " 100000 v").startsWith("-OOM"); i++) {
+      assertTrue(i < 100, "the nodes do not fill up");
+    }
+    pass(10 * SECOND);
+    cut(router(2), leader(1), LONG);
+    pass(6 * SECOND);
+    check("DEL 0", ":1");
+  }
+
+  @Test
+  void theVerdictNamesTheOnlyNodeWithoutAZone() {
+    Plan plan = Plan.draw(1, new Settings(4, 2, 1, 2, 0, FaultKind.parse("outages")));
+    plan.zones().set(3, "");
+    boot(plan);
+    pass(15 * SECOND);
+    assertTrue(problems(1).toString().contains("is missing on node4"), problems(1)::toString);
+  }
+
+  @Test
   void theOnlyRouterIsAlwaysFollowed() {
     startInZones();
     router(2).stop();
@@ -227,6 +279,20 @@ final class LinkFaultsTest extends Scenario {
   }
 
   @Test
+  void aRouterThatCannotReconnectToTheLeaderIsServedElsewhere() {
+    startInZones();
+    SimNode leader = leader(1);
+    SteadyWriter writer = new SteadyWriter(world, 1, router(1), 1, 100);
+    world.network().refuseConnections(router(1), leader);
+    leader.processRun().ends().stream()
+        .filter(end -> end.other().processRun.process() == router(1) && !end.hello().isOfProbes())
+        .toList()
+        .forEach(world.network()::reset);
+    pass(10 * SECOND);
+    assertTrue(writer.longestPause() < 6 * SECOND, writer.longestPause() + " ns");
+  }
+
+  @Test
   void aRouterThatLosesAllLinksMovesNoLeader() {
     startInZones();
     int changes = 0;
@@ -235,6 +301,11 @@ final class LinkFaultsTest extends Scenario {
       changes += leaderChanges(9 * SECOND);
     }
     assertEquals(0, changes);
+
+    SimNode leader = leader(1);
+    cut(router(1), leader, LONG);
+    pass(6 * SECOND);
+    assertNotEquals(leader, leader(1), "those failures must not use up the router's budget");
   }
 
   @Test
@@ -296,10 +367,9 @@ final class LinkFaultsTest extends Scenario {
         2,
         config ->
             config
-                .with(NodeConfig.WAL_MAX_RECORD_BYTES, 32L << 20)
-                .with(NodeConfig.WAL_SEGMENT_BYTES, 64L << 20)
-                .with(NodeConfig.WAL_BYTES_MAX, 256L << 20)
-                .with(NodeConfig.SNAPSHOT_AFTER_BYTES, 128L << 20));
+                .with(NodeConfig.WAL_MAX_RECORD_BYTES, 2L << 20)
+                .with(NodeConfig.WAL_SEGMENT_BYTES, 4L << 20)
+                .with(NodeConfig.SNAPSHOT_AFTER_BYTES, 8L << 20));
     LinkShape narrow = LinkShape.IDEAL.withDelay(35 * MILLI).withRate(5);
     for (SimNode one : world.nodes()) {
       world.nodes().forEach(other -> world.network().shapes().impair(one, other, narrow, LONG));

@@ -29,9 +29,9 @@ final class LinkVariants {
               .under(FAULTS, SECONDS),
           Variant.of(
                   "a router that is cut off stays ready",
-                  "router/src/main/java/io/pontoon/router/Readiness.java",
-                  "return own.stranded()",
-                  "return false",
+                  "router/src/main/java/io/pontoon/router/cluster/ProbedNodes.java",
+                  "return isCutOff;",
+                  "return false;",
                   50,
                   "wrong readiness")
               .under(FAULTS, SECONDS),

@@ -79,7 +79,12 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis, Reach 
    * other}.
    */
   public boolean yieldsTo(Fitness other) {
-    if (other.refusesWrites() || (other.reach.lacksMajority() && !reach.lacksMajority())) {
+    if (other.refusesWrites()) {
+      // If both are full, clients must still reach the leader to read and to delete.
+      return (troubles & other.troubles & REFUSES_WRITES) == (other.troubles & REFUSES_WRITES)
+          && reach.servesFewerThan(other.reach);
+    }
+    if (other.reach.lacksMajority() && !reach.lacksMajority()) {
       return false;
     }
     if (refusesWrites()) {

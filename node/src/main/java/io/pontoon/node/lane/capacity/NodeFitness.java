@@ -2,6 +2,7 @@ package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.probe.LinkView;
+import io.pontoon.common.probe.Reach;
 import io.pontoon.common.topology.GroupInfo;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,11 @@ public final class NodeFitness {
 
   private static final double TIGHT = 0.9;
 
+  /** The leaders that an operator has asked for. */
+  public interface Choices {
+    boolean isChosen(int node, GroupInfo group);
+  }
+
   private record LaneState(boolean behind, int stalledMillis) {}
 
   private final DiskSpace disk;
@@ -34,6 +40,7 @@ public final class NodeFitness {
   private final WarmUp warmUp;
   private volatile boolean isCold;
   private volatile Supplier<LinkView> links = () -> LinkView.EMPTY;
+  private volatile Choices choices = (_, _) -> false;
 
   /**
    * The node is unfit at its own memory limit. Reaching the node's share of {@code maxmemory} does
@@ -84,8 +91,9 @@ public final class NodeFitness {
   }
 
   /** Sets the source of the link reports; before the node starts. */
-  public void links(Supplier<LinkView> source) {
+  public void links(Supplier<LinkView> source, Choices chosen) {
     links = source;
+    choices = chosen;
   }
 
   /** Whether the links of a node could make it unfit in some group. */
@@ -95,7 +103,12 @@ public final class NodeFitness {
 
   /** Adds to a node's fitness how well the routers and a group's replicas can use that node. */
   public Fitness inGroup(Fitness fitness, int node, GroupInfo group) {
-    return fitness.with(links.get().reach(node, group));
+    LinkView view = links.get();
+    Reach reach = view.reach(node, group);
+    // An operator may choose a distant node. That choice yields only to links that have slowed.
+    boolean isExcused =
+        reach.delayMicros() > 0 && !view.hasSlowed(node) && choices.isChosen(node, group);
+    return fitness.with(isExcused ? reach.withoutDelay() : reach);
   }
 
   /** The fitness of another node to lead this group. */

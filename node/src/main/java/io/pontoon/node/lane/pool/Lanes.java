@@ -77,10 +77,10 @@ public final class Lanes {
   }
 
   /** Connects the lanes with the node's link monitor. Called once, before the lanes start. */
-  public void watchLinks(LinkMonitor monitor) {
-    fitness().links(monitor::view);
+  public void watchLinks(LinkMonitor monitor, NodeFitness.Choices choices) {
+    fitness().links(monitor::view, choices);
     array[0].parts().heartbeat().bypass(monitor::channelTo);
-    lanes.forEach(lane -> lane.parts().links().onBroken(monitor::suspect));
+    lanes.forEach(lane -> lane.parts().links().onBroken(monitor::onBroken));
   }
 
   /** The peers whose heartbeats arrive. Any thread. */

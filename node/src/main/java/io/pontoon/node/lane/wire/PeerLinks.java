@@ -64,7 +64,13 @@ public final class PeerLinks {
     this.targets = targets;
     this.loop = loop;
     this.self = self;
-    this.handler = new NodeHandler(nodeMessageHandler, node -> broken.accept(node));
+    this.handler = new NodeHandler(nodeMessageHandler, this::onDown);
+  }
+
+  private void onDown(int node) {
+    if (node >= 0 && node < links.length && links[node] != null && links[node].isOpen()) {
+      broken.accept(node); // Otherwise the link was idle, and has been closed on purpose.
+    }
   }
 
   private record NodeHandler(NodeMessageHandler nodeMessageHandler, IntConsumer broken)
@@ -146,7 +152,7 @@ public final class PeerLinks {
     }
   }
 
-  /** Sets what is told the node of each connection that ends. */
+  /** Sets what is told the node of each connection that breaks. */
   public void onBroken(IntConsumer action) {
     broken = action;
   }

@@ -692,7 +692,7 @@ public final class GroupLink {
     }
     Batch oldest = groupQueue.oldestInFlight();
     if (oldest != null && isUnanswered(oldest, lastHeard, now)) {
-      nodeSender.onTrouble(oldest.node);
+      nodeSender.onSilence(oldest.node);
       requestErrors.silent();
       groupQueue.takeBack();
       leaderCache.lost();

@@ -68,8 +68,8 @@ public interface NodeSender {
     return false;
   }
 
-  /** Reports that the node has not replied in time, or cannot be reached. */
-  default void onTrouble(int node) {}
+  /** Reports that the node has not replied in time. */
+  default void onSilence(int node) {}
 
   /** Whether the link to the node is known to drop large packets. */
   default boolean dropsLarge(int node) {

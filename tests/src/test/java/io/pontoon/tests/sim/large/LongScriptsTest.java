@@ -62,6 +62,7 @@ final class LongScriptsTest extends LongScriptScenario {
     assertEquals(call("GET nothing"), stale.get());
     check("EXISTS " + key, ":0");
 
+    await("the end on the followers", () -> !isOpen(1));
     ask(router(1), eval(COUNT_UP, "1 " + key), ":1");
     awaitOpen(1);
     ask(router(2), "INCR " + key, ":401");

@@ -178,10 +178,10 @@ public final class LinkMonitor {
     return 2 * links.values().stream().filter(ProbedLink::isSilent).count() > links.size();
   }
 
-  /** The probe connection to a node, if it works. Only on the first loop. */
-  public @Nullable PeerChannel channelTo(int node) {
+  /** See {@link ProbedLink#bypass}. Only on the first loop. */
+  public @Nullable PeerChannel bypassTo(int node) {
     ProbedLink link = links.get(node);
-    return link == null ? null : link.usableChannel();
+    return link == null ? null : link.bypass(clock.monotonicNanos());
   }
 
   /** Wraps the handler of a connection that a node has accepted. */

@@ -29,6 +29,7 @@ final class ProbedLink implements PeerHandler {
   private static final long LARGE_INTERVAL_NANOS = 5_000_000_000L;
 
   private static final long LARGE_INTERVAL_NANOS_PER_LINK = 1_000_000_000;
+  private static final long BYPASSED_LARGE_INTERVAL_NANOS = 500_000_000;
 
   /** Long enough for TCP to send a lost packet twice more. Round trips are added to it. */
   private static final long TIMEOUT_NANOS = 1_200_000_000;
@@ -76,8 +77,16 @@ final class ProbedLink implements PeerHandler {
     return history;
   }
 
-  /** The connection, if it works. */
-  @Nullable PeerChannel usableChannel() {
+  /**
+   * The connection for heartbeats that must bypass much other data; null if the link does not work.
+   * Large probes are frequent meanwhile, because such heartbeats must not hide a blocked link.
+   */
+  @Nullable PeerChannel bypass(long now) {
+    isSuspected |= !isLarge && now - largeAt >= BYPASSED_LARGE_INTERVAL_NANOS;
+    return usableChannel();
+  }
+
+  private @Nullable PeerChannel usableChannel() {
     return channel != null && history.isUsable() && channel.isWritable() ? channel : null;
   }
 

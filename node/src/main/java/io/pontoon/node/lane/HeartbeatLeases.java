@@ -37,6 +37,7 @@ final class HeartbeatLeases implements NodeLeases {
     /** The latest heartbeat that came from the peer; guarded by the lock. */
     @Nullable Heartbeat latest;
 
+    volatile boolean isBypassed;
     volatile boolean wasBusy;
     volatile long busyAt;
     volatile @Nullable Support received;
@@ -63,10 +64,20 @@ final class HeartbeatLeases implements NodeLeases {
     peer.wasBusy = true;
   }
 
-  @Override
-  public boolean isLinkBusy(int node, long now) {
+  boolean isLinkBusy(int node, long now) {
     Peer peer = peers.get(node);
     return peer != null && peer.wasBusy && now - peer.busyAt < BUSY_NANOS;
+  }
+
+  /** Records whether the latest heartbeat to the node has taken the second connection. */
+  void bypassed(int node, boolean isBypassed) {
+    peers.computeIfAbsent(node, _ -> new Peer()).isBypassed = isBypassed;
+  }
+
+  @Override
+  public boolean isBypassed(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isBypassed;
   }
 
   void laneTicked(Object lane, long now) {

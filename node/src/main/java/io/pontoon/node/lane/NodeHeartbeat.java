@@ -475,6 +475,7 @@ public final class NodeHeartbeat {
   private void send(int node, List<GroupChecksum> news, List<EvictionBoard.Sample> samples) {
     long now = clock.monotonicNanos();
     PeerChannel second = leases.isLinkBusy(node, now) ? bypass.apply(node) : null;
+    leases.bypassed(node, second != null);
     boolean isWritable = links.isWritable(node);
     if (isWritable || second != null) {
       Heartbeat heartbeat = guard.next(node, now);

@@ -29,8 +29,11 @@ public interface NodeLeases {
     return false;
   }
 
-  /** Whether this node has recently sent so much to a node that small messages may be late. */
-  default boolean isLinkBusy(int node, long now) {
+  /**
+   * Whether heartbeats to a node bypass much other data, behind which small messages may be late.
+   * They do so only while probes show that the link carries large packets.
+   */
+  default boolean isBypassed(int node) {
     return false;
   }
 

@@ -41,8 +41,7 @@ final class ReplicaLeases {
       if (member.id() != replica.replica()) {
         NodeLeases.Support support = leases.supportOf(member.node(), replica.now());
         boolean vouches = leases.vouchesTo(member.node());
-        boolean isBusy =
-            leases.isLinkBusy(member.node(), replica.now()) && leases.isVouchedBy(member.node());
+        boolean isBusy = leases.isBypassed(member.node()) && leases.isVouchedBy(member.node());
         raft.step(
             replica.now(),
             new Input.Supported(member.id(), support.since(), support.until(), vouches, isBusy));

@@ -22,10 +22,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No single zone, host or link stops a client for more than a few seconds. */
 @Tag("integration")
@@ -386,9 +388,18 @@ final class LinkFaultsTest extends Scenario {
     assertTrue(small.longestPause() < 3 * SECOND);
   }
 
-  @Test
-  void aLeaderWhoseLargeEntriesReachNoFollowerIsReplaced() {
-    startInZones();
+  /** With two lanes, the heartbeats do not share the connection that the entries block. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aLeaderWhoseLargeEntriesReachNoFollowerIsReplaced(int lanes) {
+    Settings settings = new Settings(3, 2, 1, 2, 0, FaultKind.parse("outages,packed-leaders"));
+    boot(
+        LongStream.iterate(1, seed -> seed + 1)
+            .mapToObj(seed -> Plan.draw(seed, settings))
+            .filter(plan -> plan.lanes() == lanes)
+            .findFirst()
+            .orElseThrow());
+    pass(10 * SECOND);
     SimNode leader = leader(1);
     SteadyWriter writer = new SteadyWriter(world, 1, router(1), 1, 20_000);
     pass(SECOND);

@@ -79,7 +79,7 @@ public final class Lanes {
   /** Connects the lanes with the node's link monitor. Called once, before the lanes start. */
   public void watchLinks(LinkMonitor monitor, NodeFitness.Choices choices) {
     fitness().links(monitor::view, choices);
-    array[0].parts().heartbeat().bypass(monitor::channelTo);
+    array[0].parts().heartbeat().bypass(monitor::bypassTo);
     lanes.forEach(lane -> lane.parts().links().onBroken(monitor::onBroken));
   }
 

@@ -27,6 +27,8 @@ public enum Outage {
   LINK_DROPS_LARGE,
   /** All links of a leader do. */
   HOST_DROPS_LARGE,
+  /** Its links to the other nodes do, but not those to the routers. */
+  PEER_LINKS_DROP_LARGE,
   /** All links of a leader lose some packets, and are narrow. */
   HOST_CONGESTED,
   /** All links of a leader add 100 ms to a round trip. */
@@ -72,6 +74,7 @@ public enum Outage {
         world.network().shapes().impair(other, leader, SMALL, (directions & 2) == 0 ? 0 : nanos);
       }
       case HOST_DROPS_LARGE -> impair(world, leader, others, SMALL, nanos);
+      case PEER_LINKS_DROP_LARGE -> impair(world, leader, List.copyOf(world.nodes()), SMALL, nanos);
       case HOST_CONGESTED ->
           impair(world, leader, others, LinkShape.IDEAL.withLoss(0.02).withRate(20), nanos);
       case HOST_SLOW -> impair(world, leader, others, SLOW, nanos);

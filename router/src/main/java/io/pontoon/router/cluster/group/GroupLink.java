@@ -105,7 +105,7 @@ public final class GroupLink {
             (session, batch) -> nodeSender.keepReplies(group, session, batch));
     this.movedCommands = new MovedCommands(groupQueue, groupSession, requestErrors, nodeSender);
     this.joint = new JointBatches(groupQueue, meters);
-    this.parked = new ParkedBatches(settings, requestErrors);
+    this.parked = new ParkedBatches(group, settings, nodeSender, leaderCache, requestErrors);
   }
 
   /**
@@ -408,7 +408,7 @@ public final class GroupLink {
     return false;
   }
 
-  private static long nextRequestId(Batch batch) {
+  static long nextRequestId(Batch batch) {
     return batch.serial << TRANSMISSION_BITS | batch.transmission + 1 & 0xffff;
   }
 
@@ -445,7 +445,10 @@ public final class GroupLink {
     BatchQueue queue = at >= 0 ? ordered : reads;
     at = at >= 0 ? at : reads.find(serial);
     if (at < 0) {
-      onParkedReply(parked.find(serial), node, reply, now);
+      Batch answered = parked.onReply(serial, node, reply);
+      if (answered != null) {
+        deliver(answered, reply, ReplyTimes.unreported(group, node, now, 0));
+      }
       // The batch has expired, or another transmission of it was replied to before.
       if (reply.status() == Status.OK || reply.status() == Status.BUSY) {
         ledBy(node, now); // An idle link would otherwise never find a slow leader again.
@@ -680,9 +683,7 @@ public final class GroupLink {
     movedCommands.expire(now);
     groupSession.expire(now);
     passBlockedBatch();
-    if (!parked.isEmpty()) {
-      parked.onTimer(now, each -> sendParked(each, now));
-    }
+    parked.onTimer(now);
     if (isRemoved) {
       groupSession.forgotten();
     }
@@ -717,35 +718,6 @@ public final class GroupLink {
       groupQueue.takeBack();
       groupSession.begin(parked);
       nodeSender.reconnect(node);
-    }
-  }
-
-  private void sendParked(ParkedBatches.Parked each, long now) {
-    Batch batch = each.batch();
-    int node = leaderCache.leader() != 0 ? leaderCache.leader() : leaderCache.nextReplica();
-    long acked = batch.seq == 1 ? each.known() : 0;
-    if (!nodeSender.dropsLarge(node)
-        && nodeSender.send(
-                node, group, nextRequestId(batch), each.session(), batch.seq, acked, batch)
-            == NodeSender.Sent.YES) {
-      batch.sent(node, now);
-    }
-  }
-
-  /** {@code each} is null if the reply is not for a parked batch. */
-  private void onParkedReply(ParkedBatches.Parked each, int node, GroupReply reply, long now) {
-    if (each == null) {
-      return;
-    }
-    Status status = reply.status();
-    if (status == Status.OK && reply.count() == each.batch().count()) {
-      parked.remove(each);
-      deliver(each.batch(), reply, ReplyTimes.unreported(group, node, now, 0));
-    } else if (status == Status.NOT_LEADER && leaderCache.leader() == node) {
-      leaderCache.refused(node, reply.leaderHint());
-    } else if ((status == Status.GAP || status == Status.NO_SESSION)
-        && !parked.hasPredecessor(each)) {
-      parked.drop(each);
     }
   }
 

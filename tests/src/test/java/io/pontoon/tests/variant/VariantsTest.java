@@ -341,6 +341,7 @@ class VariantsTest {
                 ArchiveVariants.ALL,
                 SearchVariants.ALL,
                 NodeVariants.ALL,
+                LinkVariants.ALL,
                 TierVariants.IN_WORLDS,
                 TierVariants.IN_SCENARIOS)
             .flatMap(List::stream)

@@ -54,6 +54,7 @@ final class BulkDefinitionsTest extends SearchScenario {
     check(CREATE, "+OK");
     List<Long> small = CHANGES.stream().map(command -> allocatedBy(command, 0)).toList();
     check("FT.DICTADD words " + join(3_000, " ", i -> "x".repeat(245) + i), ":3000");
+    allocatedBy(CHANGES.getFirst(), 5); // Each router fetches the new words once.
     pass(5_000_000_000L); // lets the snapshots after this write finish uncounted
     for (int i = 0; i < CHANGES.size(); i++) {
       long more = allocatedBy(CHANGES.get(i), 10) - small.get(i);

@@ -13,6 +13,7 @@ import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.common.net.ClusterIdCheck;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerChannel;
@@ -33,6 +34,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
@@ -70,6 +72,7 @@ public final class FakeCluster implements AutoCloseable {
 
   private final NettyLoops loops = new NettyLoops(1, "fake");
   private final List<PeerNetwork.Listener> servers = new ArrayList<>();
+  private final ClusterIdCheck clusterId = ClusterIdCheck.ofNode();
   private final List<PeerChannel> routers = new ArrayList<>();
   private final Map<Integer, Group> groups = new TreeMap<>();
   private volatile byte[] map;
@@ -87,6 +90,11 @@ public final class FakeCluster implements AutoCloseable {
   private final RespWriter replies = new RespWriter(64 << 10);
   private byte[] commands = new byte[64 << 10];
   private final byte[] head = new byte[5];
+
+  /** From now on the nodes send this cluster ID in their greetings. */
+  public void greetAs(long id) {
+    clusterId.learn(id);
+  }
 
   /** From now on the node reports this in its status. */
   public void report(int node, NodeData its) {
@@ -123,7 +131,7 @@ public final class FakeCluster implements AutoCloseable {
     for (int id = 1; id <= nodeCount; id++) {
       int node = id;
       PeerNetwork.Listener server =
-          new NettyPeerNetwork(loops)
+          new NettyPeerNetwork(loops, Tls.NONE, clusterId)
               .listen(
                   new InetSocketAddress("127.0.0.1", 0),
                   new Hello(Hello.Role.NODE, id, "test"),

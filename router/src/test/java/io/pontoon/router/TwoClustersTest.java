@@ -62,6 +62,18 @@ class TwoClustersTest {
   }
 
   @Test
+  void theVerdictNamesTheNodeThatHasFoundedAnotherCluster() throws Exception {
+    empty.silent(true); // The router's survey gets no map from it.
+    empty.greetAs(0xe);
+    original.greetAs(0xa);
+    try (Router router = Router.start(splitCluster());
+        TestClient client = new TestClient(router.port())) {
+      String advice = "nother cluster runs at the address of node1";
+      client.await(reply -> reply.contains(advice), "INFO", "health");
+    }
+  }
+
+  @Test
   void itStopsServingWhenTheDisplacedClusterReturns() throws Exception {
     original.silent(true);
     try (Router router = Router.start(splitCluster());

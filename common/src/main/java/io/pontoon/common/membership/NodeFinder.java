@@ -143,6 +143,9 @@ public final class NodeFinder {
     private int tries;
     private HostPort tried;
 
+    /** The attempts for which a greeting of another cluster still counts. */
+    private int otherClusterTries;
+
     Target(int id) {
       this.id = id;
     }
@@ -159,7 +162,20 @@ public final class NodeFinder {
         return null;
       }
       tried = List.copyOf(places).get(tries++ % places.size());
+      otherClusterTries = Math.clamp(otherClusterTries - 1, 0, places.size());
       return InetSocketAddress.createUnresolved(tried.host(), tried.port());
+    }
+
+    @Override
+    public void onOtherCluster() {
+      if (tried.equals(inMap(id))) {
+        otherClusterTries = Integer.MAX_VALUE;
+      }
+    }
+
+    @Override
+    public boolean leadsToOtherCluster() {
+      return otherClusterTries > 0;
     }
 
     @Override
@@ -181,6 +197,7 @@ public final class NodeFinder {
       }
       reached.put(id, tried);
       tries = 0;
+      otherClusterTries = 0;
       return true;
     }
   }

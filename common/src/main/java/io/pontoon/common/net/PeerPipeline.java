@@ -180,7 +180,9 @@ final class PeerPipeline extends ChannelInboundHandlerAdapter {
     }
     boolean ours = theirs.cluster().equals(self.cluster());
     if (target != null) {
-      if (ours && !clusterId.isForeign(theirs.clusterId()) && !target.isRight(theirs.hello())) {
+      if (ours && clusterId.isForeign(theirs.clusterId())) {
+        target.onOtherCluster();
+      } else if (ours && !target.isRight(theirs.hello())) {
         context.close();
         return;
       }

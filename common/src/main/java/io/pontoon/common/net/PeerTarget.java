@@ -16,6 +16,14 @@ public interface PeerTarget {
    */
   boolean isRight(Hello theirs);
 
+  /** Notes that a member of another cluster of the same name has greeted at the last address. */
+  default void onOtherCluster() {}
+
+  /** Whether a recent attempt has met a member of another cluster instead of the target. */
+  default boolean leadsToOtherCluster() {
+    return false;
+  }
+
   /** Whoever is there. */
   static PeerTarget anybodyAt(InetSocketAddress address) {
     return new PeerTarget() {

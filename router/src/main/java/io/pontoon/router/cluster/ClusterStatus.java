@@ -53,6 +53,9 @@ public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotal
     return missing == 0 ? keys : null;
   }
 
+  /** The reason for the silence of a node at whose address another cluster answers. */
+  public static final String OTHER_CLUSTER = "member of another cluster";
+
   /** Before there is a map. */
   static final ClusterStatus NOBODY = new ClusterStatus(null, List.of());
 

@@ -41,6 +41,7 @@ final class NodeLink implements PeerHandler {
   private final int node;
   private final ClusterClient clusterClient;
   private final ByteBufAllocator allocator;
+  private final PeerTarget target;
   private final OnDemandLink peer;
   private final ReplyBatch answer = new ReplyBatch();
 
@@ -68,6 +69,7 @@ final class NodeLink implements PeerHandler {
     this.node = node;
     this.clusterClient = clusterClient;
     this.allocator = allocator;
+    this.target = target;
     this.peer = new OnDemandLink(network, loop, target, self, this, IDLE_NANOS);
   }
 
@@ -81,6 +83,10 @@ final class NodeLink implements PeerHandler {
    */
   boolean isRight() {
     return !peer.isUp() || found == node;
+  }
+
+  boolean leadsToOtherCluster() {
+    return target.leadsToOtherCluster();
   }
 
   boolean isUp() {

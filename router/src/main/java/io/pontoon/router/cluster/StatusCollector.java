@@ -100,7 +100,8 @@ final class StatusCollector {
       if (link == null
           || !link.askForStatus(
               new NodeStatus.Request(begun.id, false, totals, map.slotsEpoch()))) {
-        begun.silent.put(node.id(), NO_CONNECTION);
+        boolean isForeign = link != null && link.leadsToOtherCluster();
+        begun.silent.put(node.id(), isForeign ? ClusterStatus.OTHER_CLUSTER : NO_CONNECTION);
       }
     }
     endIfComplete();

@@ -49,10 +49,7 @@ final class AvailabilityChecks {
 
   void check(Findings findings) {
     List<String> silent = silent(_ -> true);
-    String remedy =
-        silent.isEmpty()
-            ? "check the nodes' network, and wait for the election"
-            : "restart or reconnect " + Phrases.list(silent);
+    String remedy = remedy(silent);
     checkLeaders(findings, remedy);
     boolean fragile =
         groups.stream().anyMatch(group -> spare(group, answering) == 0 && hasSilentVoter(group));
@@ -63,15 +60,27 @@ final class AvailabilityChecks {
           "one more failure can stop some groups; "
               + (silent.isEmpty() ? "NODES shows which node lags" : remedy));
     }
-    findings.add(
-        Problem.NODE_DOWN,
-        WARNING,
-        silent(answer -> answer.node().isActive() || holdsReplicas(answer.node().id())),
-        "not all nodes answer; restart or reconnect {}");
+    List<String> missed =
+        silent(answer -> answer.node().isActive() || holdsReplicas(answer.node().id()));
+    if (!missed.isEmpty()) {
+      findings.add(Problem.NODE_DOWN, WARNING, "not all nodes answer; " + remedy(missed));
+    }
     checkNodes(findings);
     links.check(findings);
     checkZones(findings);
     checkReplicas(findings);
+  }
+
+  private String remedy(List<String> silent) {
+    List<String> foreign = silent(answer -> answer.silence().equals(ClusterStatus.OTHER_CLUSTER));
+    if (!foreign.isEmpty()) {
+      return "another cluster runs at the address of %s, which keeps routers from starting; a node"
+              .formatted(Phrases.list(foreign))
+          + " that has lost its data rejoins when it is wiped and has the others in cluster.seeds";
+    }
+    return silent.isEmpty()
+        ? "check the nodes' network, and wait for the election"
+        : "restart or reconnect " + Phrases.list(silent);
   }
 
   private void checkZones(Findings findings) {

@@ -90,7 +90,11 @@ final class LinkChecks {
               .toList());
     }
     Fault worst = faults.stream().max(Comparator.comparing(Fault::state)).orElseThrow();
-    return "the network of " + common + " " + symptom(worst);
+    if (faults.stream().allMatch(each -> each.state == worst.state)) {
+      return "the network of " + common + " " + symptom(worst);
+    }
+    return "the network of %s is faulty, and its link with %s %s"
+        .formatted(common, worst.one.equals(common) ? worst.other : worst.one, symptom(worst));
   }
 
   private String remedy() {

@@ -10,12 +10,9 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.ZoneRisk;
-import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.LinkShape;
 import io.pontoon.tests.sim.base.Settings;
-import io.pontoon.tests.sim.link.AvailabilityCheck;
-import io.pontoon.tests.sim.link.Outage;
 import io.pontoon.tests.sim.link.SteadyWriter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +23,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No single zone, host or link stops a client for more than a few seconds. */
@@ -85,18 +81,6 @@ final class LinkFaultsTest extends Scenario {
       before = now;
     }
     return changes;
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void everyRouterThatCouldBeServedIs(Outage outage) {
-    startInZones(outage == Outage.ZONE_LOST ? 6 : 3, outage == Outage.ZONE_LOST ? 6 : 2, it -> it);
-    Fault fault = new Fault(FaultKind.OUTAGES, world.time(), OutagePlans.OUTAGE_NANOS, 0);
-    new AvailabilityCheck(world).strike(outage, fault, chance);
-    pass(fault.lasts() + 5 * SECOND);
-
-    check("SET after healed", "+OK");
-    assertTrue(world.routers().stream().noneMatch(router -> router.core().isCutOff()));
   }
 
   @Test
@@ -176,6 +160,17 @@ final class LinkFaultsTest extends Scenario {
       assertTrue(problems.contains(network + " drops large packets"), problems);
       assertFalse(problems.contains("NodeDown"), problems);
     }
+  }
+
+  @Test
+  void theVerdictDoesNotGiveTheSymptomOfOneLinkToAll() {
+    startInZones();
+    SimNode host = follower();
+    impair(host, SMALL);
+    cut(host, leader(1), LONG);
+    pass(10 * SECOND);
+    String fault = "is faulty, and its link with node" + leader(1).id() + " is down";
+    assertTrue(problems(1).toString().contains(fault), problems(1)::toString);
   }
 
   @Test

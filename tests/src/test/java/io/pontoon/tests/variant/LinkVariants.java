@@ -4,8 +4,9 @@ import java.util.List;
 
 /** Clusters that stay safe, but stop serving when a zone or a link fails. */
 final class LinkVariants {
-  private static final String FAULTS = "outages,packed-leaders";
-  private static final int SECONDS = 58;
+  static final String SIMULATION = "io.pontoon.tests.sim.OneOutage";
+  private static final int SECONDS = 20;
+  private static final int SEEDS = 14;
   private static final String PROBE = "common/src/main/java/io/pontoon/common/probe/";
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
 
@@ -16,49 +17,49 @@ final class LinkVariants {
                   NODE + "controller/StatedZones.java",
                   "return mayChange ? changes : List.of();",
                   "return List.of();",
-                  150,
+                  SEEDS,
                   "not served: ZONE_LOST")
-              .under("outages", SECONDS),
+              .under("ZONE_LOST", SECONDS),
           Variant.of(
                   "a leader ignores the routers that cannot use it",
                   PROBE + "LinkView.java",
                   "of.firstCut = of.cut++ == 0 ? report.id() : Math.min(of.firstCut, report.id());",
                   "",
-                  40,
+                  SEEDS,
                   "not served")
-              .under(FAULTS, SECONDS),
+              .under("ROUTER_CUT", SECONDS),
           Variant.of(
                   "a router that is cut off stays ready",
                   "router/src/main/java/io/pontoon/router/cluster/ProbedNodes.java",
                   "return isCutOff;",
                   "return false;",
-                  50,
+                  SEEDS,
                   "wrong readiness")
-              .under(FAULTS, SECONDS),
+              .under("MACHINE_ISOLATED", SECONDS),
           Variant.of(
                   "all probes are small",
                   PROBE + "ProbedLink.java",
                   "large ? PADDING_BYTES : 0",
                   "0",
-                  50,
+                  SEEDS,
                   "not served: .*DROPS_LARGE")
-              .under(FAULTS, SECONDS),
+              .under("HOST_DROPS_LARGE", SECONDS),
           Variant.of(
                   "slow links do not make a leader unfit",
                   PROBE + "Reach.java",
                   "return majorityMicros != UNKNOWN\n",
                   "return false\n",
-                  30,
+                  SEEDS,
                   "an unfit leader: .*SLOW")
-              .under(FAULTS, SECONDS),
+              .under("HOST_SLOW", SECONDS),
           Variant.of(
                   "leadership returns as soon after each failure as after the first",
                   PROBE + "GrowingWait.java",
                   "wait = Math.min(max, 2 * wait);",
                   "",
-                  50,
+                  SEEDS,
                   "an unfit leader: HOST_FLAPS")
-              .under(FAULTS, SECONDS));
+              .under("HOST_FLAPS", SECONDS));
 
   private LinkVariants() {}
 }

@@ -142,7 +142,7 @@ class VariantsTest {
 
   @TestFactory
   Stream<DynamicTest> ofLinksAreCaught() {
-    return hunts(LINKS, ClusterVariants.SIMULATION, LinkVariants.ALL);
+    return hunts(LINKS, LinkVariants.SIMULATION, LinkVariants.ALL);
   }
 
   @TestFactory

@@ -77,12 +77,16 @@ public record Plan(
   static final int FIRST_PORT = 7001;
   private static final long MILLI = 1_000_000;
 
-  /** The zone of each machine, the spares' too; one for all, or three. */
-  private static List<String> zones(SimRandom chance, int machines, boolean alwaysSeveral) {
-    boolean several = chance.chance(0.5) || alwaysSeveral;
+  /**
+   * The zone of each machine, the spares' too; one for all, or three. With outages, consecutive
+   * founders share a zone, because alternating zones make even a placement that ignores them safe.
+   */
+  private static List<String> zones(SimRandom chance, int founders, boolean hasOutages) {
+    boolean several = chance.chance(0.5) || hasOutages;
     List<String> zones = new ArrayList<>();
-    for (int i = 0; i < machines; i++) {
-      zones.add(several ? "zone" + i % 3 : "");
+    for (int i = 0; i < founders + SPARES; i++) {
+      int zone = hasOutages && i < founders ? 3 * i / founders : i % 3;
+      zones.add(several ? "zone" + zone : "");
     }
     return zones;
   }
@@ -291,7 +295,7 @@ public record Plan(
     int nodes = settings.nodes();
     SimRandom places = chance.stream("places");
     boolean hasOutages = settings.faults().contains(FaultKind.OUTAGES);
-    List<String> zones = zones(places, nodes + SPARES, hasOutages);
+    List<String> zones = zones(places, nodes, hasOutages);
     List<NodeAddress> addresses = new ArrayList<>();
     for (int id = 1; id <= nodes; id++) {
       addresses.add(address(id, zones));

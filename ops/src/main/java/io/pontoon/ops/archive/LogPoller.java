@@ -48,7 +48,7 @@ public final class LogPoller implements AutoCloseable {
     return listed.peek();
   }
 
-  /** The error to report if {@link #peek} has found no object, although a later one is known. */
+  /** The error to report if the listed objects end at a hole, although a later one is known. */
   public @Nullable ArchiveException missing() {
     return missing;
   }
@@ -109,10 +109,13 @@ public final class LogPoller implements AutoCloseable {
         listed.add(name);
       }
     }
-    boolean isMissing = listed.isEmpty() && (marked != null || !newer.isEmpty());
+    long unlisted = next + listed.size();
+    boolean isMissing =
+        (marked != null && marked.sequence() >= unlisted)
+            || newer.stream().anyMatch(name -> name.sequence() >= unlisted);
     missing =
         isMissing
-            ? ArchiveException.damaged(timeline.url(LogName.prefix(next)) + "* is missing")
+            ? ArchiveException.damaged(timeline.url(LogName.prefix(unlisted)) + "* is missing")
             : null;
     if (!listed.isEmpty()) {
       reads =

@@ -25,7 +25,7 @@ final class CutFeed implements AutoCloseable {
     CUT,
     /** The log has no later consistent cut. */
     END,
-    /** The next object is missing, but a later one is known. */
+    /** An object before the next cut is missing, but a later one is known. */
     HOLE,
     /** The log continues after a gap, so a later base is needed. */
     GAP,
@@ -77,7 +77,7 @@ final class CutFeed implements AutoCloseable {
     LogName last = poller.last();
     LogName next = poller.peek(checksEnd);
     if (next == null) {
-      return poller.missing() == null ? Step.END : Step.HOLE;
+      return endOrHole();
     } else if (next.range() != last.range()) {
       return Step.GAP;
     }
@@ -86,7 +86,7 @@ final class CutFeed implements AutoCloseable {
       if (!poller.listsLaterCut()) {
         boolean endsInGap = poller.listsGap();
         poller.close();
-        return endsInGap ? Step.GAP : Step.END;
+        return endsInGap ? Step.GAP : endOrHole();
       } else if (cluster.isFinished()) {
         return Step.RELOAD;
       }
@@ -103,6 +103,10 @@ final class CutFeed implements AutoCloseable {
         .filter(cut -> cut.consistent() && cluster.base().precedes(cut))
         .forEach(cuts::add);
     return Step.READ;
+  }
+
+  private Step endOrHole() {
+    return poller.missing() == null ? Step.END : Step.HOLE;
   }
 
   @Override

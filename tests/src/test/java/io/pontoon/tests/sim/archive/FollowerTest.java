@@ -500,6 +500,18 @@ final class FollowerTest {
   }
 
   @Test
+  void aHoleBehindEntriesThatWaitForACutIsNoticed() throws IOException {
+    start(FollowerProfile.PONTOON, 1 << 30, 5_000);
+    for (int i = 0; i < 5; i++) {
+      archive.write(1, "set " + one + " " + LARGE + i);
+      archive.store(false);
+    }
+    archive.objects.remove(archive.path(archive.store(true)));
+    archive.store(true);
+    assertStops("is missing");
+  }
+
+  @Test
   void aMissingEndStopsTheMirrorAndItsRestart() throws IOException {
     archive.objects.remove(archive.path(archive.store(true)));
     archive.timeline.mark(new Marker(archive.last.toString(), List.of(), List.of()));

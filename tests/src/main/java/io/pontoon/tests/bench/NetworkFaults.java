@@ -43,7 +43,8 @@ final class NetworkFaults {
             host       all links of the leader's host do; the writers are on the other hosts
             slow       the leader's links add 100 ms, until another node leads
             elections  nine values of 15 MB, 6 s apart, over links of 70 ms and 100 Mbit
-            move       SHARDS ADD 1 moves half of 200 MB, in values of 1 KB
+            move       SHARDS ADD 1 moves half of 200 MB, in values of 1 KB; a split and a
+                       merge before it warm the JVMs
           --build names another built checkout to measure, and --logs a directory that keeps the
           clusters' files.
           """,
@@ -241,22 +242,32 @@ final class NetworkFaults {
     fill(cluster);
     try (SteadyClients clients = warmClients(cluster, List.of(1), SteadyClients.SMALL);
         RespConnection admin = cluster.connectAsAdmin(1)) {
-      double start = Run.seconds();
-      Duration used = cluster.hosts().processorTime();
-      admin.ask("SHARDS", "ADD", "1");
-      boolean isDone = cluster.await(PATIENCE, () -> hasSplit(cluster, admin));
-      double seconds = Run.seconds() - start;
-      used = cluster.hosts().processorTime().minus(used);
-      run.log("all processes used %.1f s of processor time".formatted(used.toMillis() / 1e3));
+      run.log("the first move, with cold JVMs: %.1f s".formatted(split(cluster, admin)));
+      admin.ask("SHARDS", "REMOVE", cluster.leaders(1).lastKey().toString());
+      if (!cluster.await(PATIENCE, () -> hasSettled(cluster, admin, 1))) {
+        throw new IOException("the new group was not removed");
+      }
+      double seconds = split(cluster, admin);
       finish(cluster, clients);
-      return isDone ? seconds : NO_END;
+      return seconds;
     }
   }
 
-  private static boolean hasSplit(ProductionCluster cluster, RespConnection admin) {
+  private double split(ProductionCluster cluster, RespConnection admin) throws Exception {
+    double start = Run.seconds();
+    Duration used = cluster.hosts().processorTime();
+    admin.ask("SHARDS", "ADD", "1");
+    boolean isDone = cluster.await(PATIENCE, () -> hasSettled(cluster, admin, 2));
+    double seconds = Run.seconds() - start;
+    used = cluster.hosts().processorTime().minus(used);
+    run.log("all processes used %.1f s of processor time".formatted(used.toMillis() / 1e3));
+    return isDone ? seconds : NO_END;
+  }
+
+  private static boolean hasSettled(ProductionCluster cluster, RespConnection admin, int groups) {
     List<String> status = admin.ask("REBALANCE", "STATUS").lines();
     return status.get(status.indexOf("slots_left") + 1).equals("0")
-        && cluster.leaders(1).size() == 2;
+        && cluster.leaders(1).size() == groups;
   }
 
   private static void fill(ProductionCluster cluster) {

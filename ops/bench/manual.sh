@@ -11,7 +11,8 @@ unset CDPATH
 
 # These are the anchors of the page's headings.
 sections=(applications single-commands json-and-bloom-filters newer-types everyday-use search continuous-backup the-mirror tiering
-  tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover a-thousand-nodes import)
+  tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover network-faults a-thousand-nodes
+  import)
 
 measure_section() {
   case "$1" in
@@ -28,7 +29,6 @@ measure_section() {
     newer-types)
       measure ops/bench/run newer-types --rows array-reads,array-writes,sketches,ts-add,ts-range,vsim-f32 --warm-up 10 \
         --redis "$(redis)" --postgres "$(peer postgres postgresql pgvector=0.8)"
-      measure ops/bench/run vector-filters --redis "$(redis)"
       ;;
     everyday-use) measure ops/bench/run everyday --rows 'ts-add.*' --jit 60 --warm-up 3 ;;
     search)
@@ -48,6 +48,7 @@ measure_section() {
     production-size) measure ops/bench/size.sh catch-up restart-large restart-small zone add-nodes add-groups ;;
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
+    network-faults) measure ops/bench/run network ;;
     a-thousand-nodes) measure ops/pontoon simulate --scale 30,100,1000 ;;
     import) measure ops/bench/run import --keys 1000000 ;;
   esac

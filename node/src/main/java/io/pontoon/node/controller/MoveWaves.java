@@ -17,9 +17,6 @@ final class MoveWaves {
   /** A wave and its pause last this many times as long as the wave may stall a connection. */
   private static final int CYCLE_PER_STALL = 5;
 
-  /** Slots are frozen for about this share of a wave. They stay available while they are copied. */
-  private static final double FROZEN_SHARE = 0.5;
-
   /**
    * The longest pause after a wave. A long wave needs no longer pause: it spends most of its time
    * copying large slots, which stay available to clients during the copy.
@@ -73,10 +70,11 @@ final class MoveWaves {
 
   /**
    * The expected stall of a connection that carries all commands. They arrive at random times, and
-   * the first one for a frozen slot waits until the wave ends.
+   * the first one for a frozen slot waits until the wave ends. Slots count as frozen for the whole
+   * wave, as small ones nearly are.
    */
   private long stallNanos(long waveNanos) {
-    double hits = commandsPerSecond * FROZEN_SHARE * waveNanos / 1e9;
+    double hits = commandsPerSecond * waveNanos / 1e9;
     return hits == 0 ? 0 : (long) (waveNanos * (1 + StrictMath.expm1(-hits) / hits));
   }
 

@@ -62,8 +62,8 @@ final class TransactionVariants {
           Variant.of(
                   "strong reads ignore locks",
                   NODE + "replica/machine/BatchExecutor.java",
-                  "now, readSeed, false, waitsForLocks);",
-                  "now, readSeed, false, false);",
+                  "serveReads(batch, now, waitsForLocks);",
+                  "serveReads(batch, now, false);",
                   90,
                   TORN)
               .under("none", 3),

@@ -49,8 +49,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes batches of commands on a data group's state, from the log or as plain reads, and
- * collects their replies. Owned by the replica's lane.
+ * Executes batches of commands on a data group's state, and collects their replies. {@link #apply}
+ * executes a batch from the log, and {@link #read} a batch of plain reads; each has its own loop.
+ * Owned by the replica's lane.
  */
 @NullMarked
 final class BatchExecutor {
@@ -141,6 +142,12 @@ final class BatchExecutor {
 
   /** The epoch of the map that was used to route the current batch. */
   private long epoch;
+
+  /** Whether slots may have moved since {@link #epoch}. */
+  private boolean checksSlots;
+
+  /** Whether the current batch waits for keys that transactions have locked. */
+  private boolean respectsLocks;
 
   /** The session and number of the current batch; 0 for plain reads. */
   private long session;
@@ -386,13 +393,7 @@ final class BatchExecutor {
     if (inSession && sessions.isGivenUp(session, seq)) {
       rejectGivenUp(reader.commands().count());
     } else {
-      run(
-          reader.commands(),
-          Integer.MAX_VALUE,
-          state.stamp,
-          mix(reader.seed() + section),
-          reader.overMemory(),
-          true);
+      applyCommands(reader.commands(), mix(reader.seed() + section), reader.overMemory());
     }
     if (inSession) {
       sessions.record(
@@ -437,63 +438,36 @@ final class BatchExecutor {
     }
   }
 
-  /**
-   * Executes the commands until {@link #replies} has {@code maxReplyBytes} bytes.
-   *
-   * @param locks whether commands wait for keys that transactions have locked
-   */
-  private void run(
-      EncodedCommands batch,
-      int maxReplyBytes,
-      long now,
-      long seed,
-      boolean overMemory,
-      boolean locks) {
-    execution.beginBatch();
-    budget.beginBatch(session != 0);
-    boolean checksSlots = slots.table().mustCheck(epoch);
+  /** Executes a batch from the log. Every command gets a reply. */
+  private void applyCommands(EncodedCommands batch, long seed, boolean overMemory) {
+    long now = state.stamp;
+    beginBatch(true);
     byte[] bytes = batch.bytes();
     int at = batch.from();
     boolean stopped = true; // FOLLOWS on the first command is never satisfied
-    for (int i = 0; i < batch.count() && replies.length() < maxReplyBytes; i++) {
+    for (int i = 0; i < batch.count(); i++) {
       if (i % KeyPrefetch.KEYS_MAX == 0) {
-        prefetch.run(batch, at, i, maxReplyBytes != Integer.MAX_VALUE, execution.args());
+        prefetch.run(batch, at, i, false, execution.args());
       }
       CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
-      timer.beforeCommand(spec);
-      events.beginCommand();
       int flags = CommandCodec.flags(bytes, at);
       int runFlags = CommandCodec.runFlags(bytes, at);
-      keyspace.use().ignores(CommandCodec.isNoTouch(bytes, at));
-      reply.truncate(0);
-      reply.protocol((flags & CommandCodec.RESP3) != 0);
       int began = at;
-      at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
+      at = beginCommand(spec, flags, batch, at);
       if (large.isReference(spec) && !redirected && session != 0) {
         runUpload(flags, now, commandSeed(seed, i), overMemory, i);
         stopped = true;
         continue;
       }
       accounting.note(spec);
-      boolean mustWait = budget.isSpent(spec);
-      if (mustWait && runFlags == 0 && maxReplyBytes != Integer.MAX_VALUE) {
-        events.endCommand();
-        break; // the router sends the rest of these reads again
-      }
       stopped =
-          isDeferred(runFlags, mustWait)
-              || ((runFlags & CommandCodec.NO_WAIT) != 0
-                  ? isNotTried(spec, flags, runFlags, stopped, now)
-                  : isRedirectedIfStale(spec, flags, redirected || checksSlots)
-                      || (locks
-                          && (waitsForLocks(spec, flags, now, i)
-                              || waitsForReservation(spec, flags))));
+          isDeferred(runFlags, budget.isSpent(spec))
+              || isHeldBack(spec, flags, runFlags, stopped, now, i);
       if (stopped) {
         skip();
         continue;
       }
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-      execution.slicing(slicing(flags, runFlags, maxReplyBytes != Integer.MAX_VALUE));
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
       // Only a refused write stops later commands, because replicas may differ on a read's reply.
       stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
@@ -502,8 +476,78 @@ final class BatchExecutor {
     endLarge();
   }
 
-  private static Execution.Slicing slicing(int flags, int runFlags, boolean isPlainRead) {
-    if (!isPlainRead || (flags & CommandCodec.SLICED) == 0) {
+  /**
+   * Executes a batch of plain reads. It stops early when its time or its room for replies is used
+   * up, and the router then sends the remaining reads again.
+   *
+   * @param locks whether the reads wait for keys that transactions have locked
+   */
+  private void serveReads(EncodedCommands batch, long now, boolean locks) {
+    beginBatch(locks);
+    byte[] bytes = batch.bytes();
+    int at = batch.from();
+    boolean stopped = true; // FOLLOWS on the first command is never satisfied
+    for (int i = 0; i < batch.count() && replies.length() < READ_REPLIES_SOFT_MAX; i++) {
+      if (i % KeyPrefetch.KEYS_MAX == 0) {
+        prefetch.run(batch, at, i, true, execution.args());
+      }
+      CommandSpec spec = table.byId(CommandCodec.id(bytes, at));
+      int flags = CommandCodec.flags(bytes, at);
+      int runFlags = CommandCodec.runFlags(bytes, at);
+      int began = at;
+      at = beginCommand(spec, flags, batch, at);
+      accounting.note(spec);
+      boolean isSpent = budget.isSpent(spec);
+      if (isSpent && runFlags == 0) {
+        events.endCommand();
+        break;
+      }
+      stopped = isDeferred(runFlags, isSpent) || isHeldBack(spec, flags, runFlags, stopped, now, i);
+      if (stopped) {
+        skip();
+      } else {
+        execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
+        execution.slicing(slicing(flags, runFlags));
+        execute(spec, at - began, now, mix(steppedSeed(readSeed, i)), false);
+        execution.slicing(Execution.Slicing.NONE);
+        wakeIfChanged();
+      }
+    }
+    endLarge();
+  }
+
+  private void beginBatch(boolean locks) {
+    execution.beginBatch();
+    budget.beginBatch(session != 0);
+    checksSlots = slots.table().mustCheck(epoch);
+    respectsLocks = locks;
+  }
+
+  /** Decodes the command at this offset, and returns the offset of the next one. */
+  private int beginCommand(CommandSpec spec, int flags, EncodedCommands batch, int at) {
+    timer.beforeCommand(spec);
+    events.beginCommand();
+    keyspace.use().ignores(CommandCodec.isNoTouch(batch.bytes(), at));
+    reply.truncate(0);
+    reply.protocol((flags & CommandCodec.RESP3) != 0);
+    return CommandCodec.readArgs(batch.bytes(), at, batch.to(), execution.args());
+  }
+
+  /**
+   * Whether the current command cannot be executed here and now; if so, writes the signal that says
+   * why. {@code stopped} is true if the command before it was not executed.
+   */
+  private boolean isHeldBack(
+      CommandSpec spec, int flags, int runFlags, boolean stopped, long now, int place) {
+    return (runFlags & CommandCodec.NO_WAIT) != 0
+        ? isNotTried(spec, flags, runFlags, stopped, now)
+        : isRedirectedIfStale(spec, flags, redirected || checksSlots)
+            || (respectsLocks
+                && (waitsForLocks(spec, flags, now, place) || waitsForReservation(spec, flags)));
+  }
+
+  private static Execution.Slicing slicing(int flags, int runFlags) {
+    if ((flags & CommandCodec.SLICED) == 0) {
       return Execution.Slicing.NONE;
     }
     return runFlags == 0 ? Execution.Slicing.LATER : Execution.Slicing.FIRST;
@@ -519,8 +563,12 @@ final class BatchExecutor {
    * position. Neighboring commands in those entries draw the same random numbers, shifted by one.
    */
   private long commandSeed(long batchSeed, int place) {
-    long stepped = batchSeed + place * 0x9e3779b97f4a7c15L;
+    long stepped = steppedSeed(batchSeed, place);
     return session == 0 || state.settings.followsVersion10() ? mix(stepped) : stepped;
+  }
+
+  private static long steppedSeed(long batchSeed, int place) {
+    return batchSeed + place * 0x9e3779b97f4a7c15L;
   }
 
   /** See {@link StateMachine#expectReads}. */
@@ -535,11 +583,15 @@ final class BatchExecutor {
     commands.wake(execution);
   }
 
-  private void afterCommand(long now, long seed) {
+  private void wakeIfChanged() {
     if (blocked.hasChanged()) {
       timer.apart(wakeBlocked);
     }
-    if (session != 0) { // plain reads are not in the log, and release no locks
+  }
+
+  private void afterCommand(long now, long seed) {
+    wakeIfChanged();
+    if (session != 0) { // Logged reads run on only one replica, so they release no locks.
       resumeLockWaiters(now, seed);
     }
   }
@@ -613,7 +665,6 @@ final class BatchExecutor {
     accounting.add(
         spec, changed || (since >= 0 && keyspace.expiry().expirySeen() != Long.MIN_VALUE));
     timer.afterCommand(work);
-    execution.slicing(Execution.Slicing.NONE);
   }
 
   /**
@@ -727,9 +778,7 @@ final class BatchExecutor {
       }
       lateReplies.executed(id, resumedNanos);
       noteAllChanged();
-      if (blocked.hasChanged()) {
-        timer.apart(wakeBlocked);
-      }
+      wakeIfChanged();
     }
   }
 
@@ -740,8 +789,8 @@ final class BatchExecutor {
   /** The redirect for a command whose slot moved while it waited for a lock; otherwise null. */
   private byte @Nullable [] redirectAfterWait(
       CommandSpec spec, Args args, int flags, long routedBy) {
-    boolean checksSlots = spec.hasKeys() || slots.table().mustCheck(routedBy);
-    int slot = checksSlots ? slots.firstRedirected(spec, args, flags, routedBy) : -1;
+    boolean mayHaveMoved = spec.hasKeys() || slots.table().mustCheck(routedBy);
+    int slot = mayHaveMoved ? slots.firstRedirected(spec, args, flags, routedBy) : -1;
     return slot < 0
         ? null
         : compound.isPart(spec) ? Refusal.MOVED.reply() : new Signal.Moved(slot).reply();
@@ -795,7 +844,7 @@ final class BatchExecutor {
     boolean waitsForLocks = locks || transactions.open() != null;
     keyspace.expiry().beginLazyExpiry();
     timer.beginBatch(true);
-    run(batch, READ_REPLIES_SOFT_MAX, now, readSeed, false, waitsForLocks);
+    serveReads(batch, now, waitsForLocks);
     timer.endBatch(replies);
     keyspace.expiry().endLazyExpiry();
     end();

@@ -13,5 +13,25 @@
  *
  * <p>The sweep walks the index, so files are in the order in which snapshots and slot moves read
  * them. It also rewrites the values of files that are less than half alive.
+ *
+ * <h2>The path of a cold read</h2>
+ *
+ * <ol>
+ *   <li>When a batch of reads arrives, {@code ReadQueue} shows it to the state machine. {@code
+ *       BatchPrefetch} picks the keys whose values the commands need, and {@code ColdPrefetch}
+ *       looks them up. For each stub, {@link ColdValues#prefetch} starts a disk read without
+ *       waiting, so the reads of all batches of a lane's cycle overlap.
+ *   <li>When Raft grants the reads, {@code BatchExecutor.read} executes them. A command, such as
+ *       {@code GET} in {@code StringCommands}, asks {@code Keyspace} for the value as usual.
+ *   <li>{@code EntryWriter.valueAt} is the one place that tells a stub from a hot cell. For a stub
+ *       it calls {@link ColdValues#load}, which waits until the bytes are in the page cache, checks
+ *       their hash, and returns their address. Further loads in the same batch skip both steps.
+ *   <li>Each load also predicts the next ones. {@link ReadAhead} detects a walk in file order, such
+ *       as a snapshot's, and {@code ColdPrefetch} a walk over the pages of one large value.
+ * </ol>
+ *
+ * <p>The other parts of tiering are in three packages. {@code node.store} has the stubs' owner
+ * {@code Tiering} and its sweep, {@code node.store.memory} the overflowing cells, and {@code
+ * node.lane.tier} the files and the budget that all keyspaces of a node share.
  */
 package io.pontoon.node.store.cold;

@@ -1,5 +1,7 @@
 package io.pontoon.router.auth;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.acl.User;
@@ -42,6 +44,7 @@ public final class AccessControl {
 
   private final RouterConfig config;
   private final StartValues startValues;
+  private final Map<String, Account> startAccounts = new TreeMap<>();
   private final Clock clock;
   private final UserDirectory users;
   private final Passwords passwords;
@@ -65,6 +68,9 @@ public final class AccessControl {
     this.config = config;
     this.startValues = StartValues.read(config);
     Placeholders.warnings(config, startValues).forEach(logger::warn);
+    for (User user : startValues.users(User.Defaults.TRIAL)) {
+      startAccounts.put(user.name(), new Account(user, null));
+    }
     this.clock = clock;
     this.users = new UserDirectory(hasStartValues() || hasStartOptions());
     this.passwords = new Passwords(clock);
@@ -158,6 +164,11 @@ public final class AccessControl {
     return current.isKnown() || hasStartValues()
         ? current.find(name)
         : Account.find(Users.NONE, name);
+  }
+
+  /** The account of this name as the start values define it; null if they do not. */
+  public Account startAccount(String name) {
+    return startAccounts.get(name);
   }
 
   public UserDirectory users() {

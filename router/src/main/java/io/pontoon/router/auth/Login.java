@@ -1,5 +1,6 @@
 package io.pontoon.router.auth;
 
+import java.util.function.Function;
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.router.cluster.reply.Failure;
@@ -22,6 +23,7 @@ public final class Login {
   private final byte[] digest;
   private final Consumer<Account> accepted;
   private final Consumer<Failure> refused;
+  private Function<String, Account> accounts;
   private long began;
 
   /**
@@ -48,6 +50,16 @@ public final class Login {
 
   /** Calls one of the two consumers, at once or later. The users must be known. */
   public void begin() {
+    begin(user -> access.users().current().find(user));
+  }
+
+  /** As {@link #begin}, but checks the password against the router's start values. */
+  public void beginByStartValues() {
+    begin(access::startAccount);
+  }
+
+  private void begin(Function<String, Account> source) {
+    accounts = source;
     Account own = access.ownAccount(name, digest);
     long delay = access.passwords().delayNanos(origin);
     if (own != null) {
@@ -61,7 +73,7 @@ public final class Login {
 
   private void check() {
     began = access.clock().monotonicNanos();
-    Account account = access.users().current().find(name);
+    Account account = accounts.apply(name);
     if (account == null) {
       decided(null, false);
     } else {
@@ -96,7 +108,7 @@ public final class Login {
 
   /** A verdict on what the user was a moment ago does not count: it is checked again. */
   private void unlessChanged(Account checked, Runnable verdict) {
-    if (access.users().current().find(name) == checked) {
+    if (accounts.apply(name) == checked) {
       verdict.run();
     } else {
       check();

@@ -206,6 +206,11 @@ public final class Dispatcher implements CommandDispatcher {
       loop.pause().hold(client, () -> run(client, session, named, kept));
       return;
     }
+    if (client.state().earlyLogin != null && loop.logins().holds(client, named, args)) {
+      Args kept = args.copy();
+      loop.logins().hold(client, () -> run(client, session, named, kept));
+      return;
+    }
     PendingReply reply = client.pendingReply(named.id());
     client.state().lastCommand = named;
     Request request = current.reuse(client, session, readingForms.of(named, args), args, reply);

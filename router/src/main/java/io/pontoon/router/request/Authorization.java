@@ -1,5 +1,6 @@
 package io.pontoon.router.request;
 
+import io.pontoon.router.request.state.EarlyLogin;
 import io.pontoon.common.acl.Denial;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
@@ -43,6 +44,9 @@ public final class Authorization {
       User.stored("", List.of("+@connection", "-@admin", "+info", "+time", "+multi", "+discard"))
           .permissions();
 
+  private static final Permissions HANDSHAKE =
+      User.stored("", List.of("+@connection", "-@admin", "-ping", "+info")).permissions();
+
   private final RouterLoop loop;
   private final AccessControl access;
   private final boolean isNodePort;
@@ -72,7 +76,7 @@ public final class Authorization {
       return null;
     }
     if (state.standing() == Standing.UNKNOWN) {
-      return beforeUsersAreKnown(spec, args);
+      return beforeUsersAreKnown(state.earlyLogin, spec, args);
     }
     if (state.standing() == Standing.ANONYMOUS) {
       loop.auditor().denied(client, spec, false, AuditRecord.UNAUTHENTICATED);
@@ -102,7 +106,16 @@ public final class Authorization {
     return error;
   }
 
-  private String beforeUsersAreKnown(CommandSpec spec, Args args) {
+  /** Whether libraries send this command at connect. */
+  boolean isHandshake(CommandSpec spec, Args args) {
+    return HANDSHAKE.check(spec, args, cursor) == null;
+  }
+
+  private String beforeUsersAreKnown(EarlyLogin early, CommandSpec spec, Args args) {
+    if (early != null && spec.id() != ping.id() && HARMLESS.check(spec, args, cursor) == null) {
+      Denial denial = early.user.permissions().check(spec, args, cursor);
+      return denial == null ? null : "NOPERM " + denial.message(early.user.name());
+    }
     if (access.hasStartValues()) {
       return LOADING;
     }

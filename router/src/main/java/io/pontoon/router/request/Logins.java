@@ -1,5 +1,10 @@
 package io.pontoon.router.request;
 
+import java.util.Objects;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.router.request.state.EarlyLogin;
+import java.util.function.Supplier;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
 import io.pontoon.common.acl.UserChange;
@@ -28,6 +33,9 @@ public final class Logins {
           + " start with protected-mode=no, or send CONFIG SET protected-mode no from loopback.";
   private static final long RETRY_NANOS = 20_000_000;
 
+  /** The wait for the map before start values answer a login. Libraries wait a second or more. */
+  private static final long START_NANOS = 400_000_000;
+
   private final RouterLoop loop;
   private final AccessControl access;
   private final Authorization authorization;
@@ -47,6 +55,7 @@ public final class Logins {
     ClientState state = client.state();
     if (!users.isKnown()) {
       become(client, Account.OPEN_DEFAULT, Standing.UNKNOWN);
+      admitByStartValues(state);
       return;
     }
     Account anonymous = users.find(User.DEFAULT);
@@ -66,6 +75,18 @@ public final class Logins {
     }
   }
 
+  private void admitByStartValues(ClientState state) {
+    Account certified =
+        state.certificateName == null ? null : access.startAccount(state.certificateName);
+    Account anonymous =
+        Objects.requireNonNullElse(access.startAccount(User.DEFAULT), Account.OPEN_DEFAULT);
+    if (certified != null && certified.user().enabled()) {
+      state.earlyLogin = new EarlyLogin(certified.user(), null, 0);
+    } else if (access.hasStartValues() && anonymous.user().isOpen()) {
+      state.earlyLogin = new EarlyLogin(anonymous.user(), null, 0);
+    }
+  }
+
   private void become(ClientContext client, Account account, Standing standing) {
     client.state().become(account, standing);
     client.transport().limitInput(standing == Standing.ANONYMOUS);
@@ -73,29 +94,115 @@ public final class Logins {
 
   /** {@code AUTH}: {@code then} gets null or the error. After an error the client is who it was. */
   public void logIn(ClientContext client, String name, byte[] password, Consumer<String> then) {
-    Consumer<Account> accepted =
-        account -> {
-          boolean agreed = access.users().current().isAgreed() || !account.user().noPass();
-          String tooMany = client.admission().logIn(account.user().name());
-          if (tooMany == null) {
-            become(client, account, agreed ? Standing.AUTHENTICATED : Standing.PROVISIONAL);
-          }
-          loop.auditor().login(client, account.user().name(), tooMany);
-          then.accept(tooMany);
-        };
-    Consumer<Failure> refused =
-        error -> {
-          if (error.is(Failure.Kind.WRONGPASS)) {
-            authorization.loginFailed(client, name);
-          }
-          UserDirectory.Snapshot users = access.users().current();
-          boolean exists = users.isKnown() && users.find(name) != null;
-          loop.auditor().login(client, exists ? name : null, error.text());
-          then.accept(error.text());
-        };
+    long deadline = loop.now() + loop.clusterClient().deadline();
+    Consumer<Failure> refused = error -> then.accept(refuse(client, name, error));
     Login login =
-        new Login(access, loop.waking(), client.state().host(), name, password, accepted, refused);
-    whenKnown(login::begin, error -> refused.accept(Failure.of(error)));
+        login(client, name, password, account -> then.accept(accept(client, account)), refused);
+    Runnable byCluster =
+        () -> whenKnown(login::begin, error -> refused.accept(Failure.of(error)), deadline);
+    if (areKnown() || access.startAccount(name) == null) {
+      byCluster.run();
+      return;
+    }
+    // Some libraries give up for good if their first login fails, so start values may answer it.
+    Consumer<Account> acceptedEarly =
+        account -> {
+          if (access.users().current().isKnown()) {
+            byCluster.run();
+          } else {
+            client.state().earlyLogin = new EarlyLogin(account.user(), password, deadline);
+            then.accept(null);
+          }
+        };
+    Login early = login(client, name, password, acceptedEarly, _ -> byCluster.run());
+    long patience = Math.min(START_NANOS, loop.clusterClient().deadline());
+    whenKnown(login::begin, _ -> early.beginByStartValues(), loop.now() + patience);
+  }
+
+  private Login login(
+      ClientContext client,
+      String name,
+      byte[] password,
+      Consumer<Account> accepted,
+      Consumer<Failure> refused) {
+    String host = client.state().host();
+    return new Login(access, loop.waking(), host, name, password, accepted, refused);
+  }
+
+  /** The password is right. Returns null, or the error if the user has too many connections. */
+  private String accept(ClientContext client, Account account) {
+    boolean agreed = access.users().current().isAgreed() || !account.user().noPass();
+    String tooMany = client.admission().logIn(account.user().name());
+    if (tooMany == null) {
+      become(client, account, agreed ? Standing.AUTHENTICATED : Standing.PROVISIONAL);
+    }
+    loop.auditor().login(client, account.user().name(), tooMany);
+    return tooMany;
+  }
+
+  /** Records a failed login, and returns its error. */
+  private String refuse(ClientContext client, String name, Failure error) {
+    if (error.is(Failure.Kind.WRONGPASS)) {
+      authorization.loginFailed(client, name);
+    }
+    UserDirectory.Snapshot users = access.users().current();
+    boolean exists = users.isKnown() && users.find(name) != null;
+    loop.auditor().login(client, exists ? name : null, error.text());
+    return error.text();
+  }
+
+  /** Repeats an early login against the cluster's users, and closes the connection if it fails. */
+  private void confirm(ClientContext client, EarlyLogin early) {
+    byte[] password = access.users().current().isKnown() ? early.takePassword() : null;
+    if (password == null) {
+      return;
+    }
+    String name = early.user.name();
+    Consumer<Supplier<String>> finish =
+        outcome -> {
+          // AUTH or RESET may have replaced the login meanwhile.
+          if (client.state().earlyLogin == early && !client.isClosing() && outcome.get() != null) {
+            become(client, Account.OPEN_DEFAULT, Standing.ANONYMOUS);
+            client.dismiss();
+          }
+        };
+    Consumer<Failure> refused = error -> finish.accept(() -> refuse(client, name, error));
+    Consumer<Account> accepted = account -> finish.accept(() -> accept(client, account));
+    whenKnown(
+        login(client, name, password, accepted, refused)::begin,
+        error -> refused.accept(Failure.of(error)));
+  }
+
+  /** Whether a command must wait until its connection's early login is confirmed. */
+  public boolean holds(ClientContext client, CommandSpec spec, Args args) {
+    return isConfirmationAwaited(client) && !authorization.isHandshake(spec, args);
+  }
+
+  private boolean isConfirmationAwaited(ClientContext client) {
+    EarlyLogin early = client.state().earlyLogin;
+    return early != null
+        && early.hasPassword()
+        && (loop.now() - early.deadline < 0 || access.users().current().isKnown());
+  }
+
+  /** Stops a client for which {@link #holds} is true; then {@code command} runs. */
+  public void hold(ClientContext client, Runnable command) {
+    releaseLater(client, client.blocked().hold(), command);
+  }
+
+  private void releaseLater(ClientContext client, BlockedClient.Hold hold, Runnable command) {
+    loop.later(
+        RETRY_NANOS,
+        () -> {
+          if (client.isClosing()) {
+            return;
+          }
+          if (isConfirmationAwaited(client)) {
+            releaseLater(client, hold, command);
+          } else {
+            hold.release(command);
+          }
+        });
   }
 
   /** See {@link UsersUpdate}. */
@@ -107,13 +214,17 @@ public final class Logins {
         then);
   }
 
+  private boolean areKnown() {
+    return access.users().current().isKnown() && loop.clusterClient().table() != null;
+  }
+
   /** Runs {@code action} when the users are known; tells {@code failed} if they are not in time. */
   private void whenKnown(Runnable action, Consumer<String> failed) {
     whenKnown(action, failed, loop.now() + loop.clusterClient().deadline());
   }
 
   private void whenKnown(Runnable action, Consumer<String> failed, long deadline) {
-    if (access.users().current().isKnown() && loop.clusterClient().table() != null) {
+    if (areKnown()) {
       action.run();
     } else if (loop.now() - deadline >= 0) {
       failed.accept(Routing.NO_MAP);
@@ -129,6 +240,10 @@ public final class Logins {
   void follow(ClientContext client) {
     ClientState state = client.state();
     if (client.isClosing() || AccessControl.isOwn(state.account())) {
+      return;
+    }
+    if (state.earlyLogin != null && state.earlyLogin.hasPassword()) {
+      confirm(client, state.earlyLogin);
       return;
     }
     Account before = state.account();

@@ -32,9 +32,6 @@ import redis.clients.jedis.JedisPool;
 final class OutageClients implements AutoCloseable {
   static final List<String> ALL = List.of("bullmq", "redis-py", "jedis", "lettuce", "sidekiq");
 
-  /** The libraries that try again if their first login fails. The others report it and give up. */
-  static final List<String> RETRYING = List.of("bullmq", "redis-py", "jedis");
-
   private static final Path APPS = Path.of("apps");
   private static final int LINES_KEPT = 8;
   private static final int GOOD_ROUNDS = 3;

@@ -1,10 +1,9 @@
 package io.pontoon.tests.client;
 
+import java.nio.file.Files;
 import static io.pontoon.tests.client.OutageClients.ALL;
-import static io.pontoon.tests.client.OutageClients.RETRYING;
 
 import io.pontoon.ops.client.Probe;
-import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.TestCluster;
@@ -35,10 +34,7 @@ class OutageClientsTest {
   @Test
   void allWorkAfterAnOutageOfThirtySeconds() throws IOException {
     try (OutageClients clients = new OutageClients(dir);
-        TestCluster cluster = TestCluster.start(3, 2)) {
-      try (RespConnection admin = cluster.connect()) {
-        admin.ask(("ACL SETUSER app on >secret " + RULES_OF_APP).split(" ", -1));
-      }
+        TestCluster cluster = TestCluster.start(3, 2, "--set", "aclfile=" + aclFile())) {
       clients.start(ALL, "before", asApp(cluster.port()));
       clients.awaitWorking(RECOVERY);
 
@@ -51,14 +47,17 @@ class OutageClientsTest {
       cluster.kill("node3");
       int withoutMap = startRouter(cluster);
       clients.start(ALL, "without-a-map", "redis://127.0.0.1:" + withoutMap);
-      // The users are in the map, so this router must refuse every password.
-      clients.start(RETRYING, "with-a-password-but-no-map", asApp(withoutMap));
+      clients.start(ALL, "with-a-password-but-no-map", asApp(withoutMap));
       Await.elapse(HALF_OF_THE_OUTAGE);
 
       cluster.heal();
       clients.start(ALL, "after", asApp(cluster.port()));
       clients.awaitWorking(RECOVERY);
     }
+  }
+
+  private Path aclFile() throws IOException {
+    return Files.writeString(dir.resolve("users.acl"), "user app on >secret " + RULES_OF_APP);
   }
 
   private static String asApp(int port) {

@@ -72,6 +72,9 @@ public final class ClientState {
    */
   public String certificateName;
 
+  /** Null unless the cluster's users are unknown, and the router's start values admit it. */
+  public EarlyLogin earlyLogin;
+
   /** The numbered database that was selected. */
   public int database;
 
@@ -164,6 +167,7 @@ public final class ClientState {
   public void become(Account user, Standing how) {
     account = user;
     standing = how;
+    earlyLogin = null;
     unrestricted = permissions().isUnrestricted();
     keyspace = PrivateKeyspace.of(permissions());
   }

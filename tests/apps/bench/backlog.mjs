@@ -8,6 +8,7 @@ import Redis from "ioredis";
 
 const NOISE_BYTES = 1 << 20;
 const BULK_BYTES = 256 << 10;
+const BULK_JOBS_MAX = 200;
 const SENDERS = 6;
 const JOBS_IN_FLIGHT = 60;
 const STUCK_MILLIS = 120_000;
@@ -26,7 +27,7 @@ const connect = () => new Redis(Number(port), "127.0.0.1", { maxRetriesPerReques
 const queues = names.map((name) => new Queue(name, { connection: connect(), defaultJobOptions: { removeOnComplete: true } }));
 
 async function add() {
-  const perBulk = Math.ceil(BULK_BYTES / bytes);
+  const perBulk = Math.min(BULK_JOBS_MAX, Math.ceil(BULK_BYTES / bytes));
   const began = performance.now();
   let bulks = 0;
   let added = 0;

@@ -28,6 +28,9 @@ final class Backlog {
   /** The disk space of a node in the headline row: its WAL, its cold values and a reserve. */
   private static final double DISK_FACTOR = 2.3;
 
+  /** What a job's data has besides its text, with a number of six digits. */
+  private static final int JSON_BYTES = 27;
+
   /** What the client has printed, as lines of {@code name=value}. */
   private record Outcome(Map<String, String> fields) {
     String text(String name) {
@@ -59,14 +62,28 @@ final class Backlog {
   private final long jobsPerQueue;
 
   private Backlog(Run run, long bytes, int queues) {
+    this(run, run.number("job") * 1024L, Math.ceilDiv(bytes, run.number("job") * 1024L * queues));
+  }
+
+  private Backlog(Run run, long jobBytes, long jobsPerQueue) {
     this.run = run;
-    this.jobBytes = run.number("job") * 1024L;
-    this.jobsPerQueue = Math.ceilDiv(bytes, jobBytes * queues);
+    this.jobBytes = jobBytes;
+    this.jobsPerQueue = jobsPerQueue;
+  }
+
+  /** Adds jobs whose data is about so long in JSON until the server is full, and counts them. */
+  static double addUntilFull(Run run, int port, int dataBytes) throws Exception {
+    Backlog endless = new Backlog(run, dataBytes - JSON_BYTES, (long) Integer.MAX_VALUE);
+    Outcome added = endless.client("add", port, List.of("emails"));
+    if (!added.text("faults").contains("OOM")) {
+      throw new IllegalStateException("BullMQ has failed: " + added.text("faults"));
+    }
+    return added.number("jobs");
   }
 
   /** Why these rows cannot run, with the remedy; empty if they can. */
   static Optional<String> reasonToSkip(Run run, Set<String> rows) {
-    return (rows.contains("drain") || rows.contains("headline"))
+    return (rows.contains("drain") || rows.contains("gain") || rows.contains("headline"))
             && !Files.exists(apps(run).resolve("node_modules/bullmq"))
         ? Optional.of("BullMQ is missing: run npm install --no-package-lock in " + apps(run))
         : Optional.empty();

@@ -60,6 +60,11 @@ final class LimitedCluster implements AutoCloseable {
     return new LimitedCluster(run, "reference", nodes, dataBytes * 3 / 2, List.of());
   }
 
+  /** One node without tiering. */
+  static LimitedCluster withMemory(Run run, long memoryBytes) throws Exception {
+    return new LimitedCluster(run, "reference", 1, memoryBytes, List.of());
+  }
+
   /** Fails the run, and returns false, if its directory has less free space. */
   static boolean hasDisk(Run run, String row, long bytes) throws IOException {
     long free = Files.getFileStore(run.directory).getUsableSpace();

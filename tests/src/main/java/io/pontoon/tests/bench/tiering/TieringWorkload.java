@@ -18,7 +18,7 @@ public final class TieringWorkload {
           "tiering",
           "rows=load,restart,hot,cold,drain,off,latency memory=128 data=640 cold-data=1152 jvm=384"
               + " rounds=3 seconds=3 warm-up=10 before= kvrocks= job=32 minutes=60 rate=5"
-              + " large-memory=1024 backlog=8192 sizes=1000,2000,5000,10000",
+              + " large-memory=1024 backlog=8192 sizes=1000,2000,5000,10000 gain-memory=32 shape=",
           """
           cold values on disk, with their targets, in about eight minutes
           Sizes are in MB. A node with tiering has a memory.max of --memory, and holds --data in
@@ -36,6 +36,8 @@ public final class TieringWorkload {
             off       GET and SET without tiering, against the built checkout --before
             latency   on three nodes, GET of hot keys beside cold reads and a snapshot of each group
           These take longer, and run only if they are named:
+            gain      the items of each shape that a node with --gain-memory accepts, against one without
+                      tiering; --shape keeps the shapes whose name has this text
             memory    anonymous memory during --minutes of changing value sizes, written at --rate MB/s
             linear    load time, restart time and disk space at each of --sizes, with --large-memory
             headline  three nodes with --large-memory take --backlog of jobs in six queues, and lose a leader
@@ -64,6 +66,7 @@ public final class TieringWorkload {
     Map<String, Workload.Body> rows = new LinkedHashMap<>();
     rows.put("off", RateRows::off);
     rows.put("latency", SnapshotLatency::measure);
+    rows.put("gain", Gains::measure);
     rows.put("memory", ValueChurn::measure);
     rows.put("linear", LoadRows::linear);
     rows.put("headline", Backlog::headline);

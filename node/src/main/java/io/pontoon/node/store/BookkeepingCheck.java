@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.memory.CellArena;
+import java.util.Objects;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.cold.ColdValues;
@@ -86,7 +88,7 @@ public final class BookkeepingCheck {
             && index.find(part, index.hash(name, 0, name.length), name, 0, name.length) == entry
             && (Cell.isStub(cell) ? Stub.size(cell) : Cell.size(cell))
                 <= keyspace.arena().capacity(entry);
-    countCold(cell);
+    countCold(entry, cell);
     if (type.isKey()) {
       keys[databases.of(cell)]++;
     } else if (type == ValueType.LAZY_FREE) {
@@ -100,15 +102,16 @@ public final class BookkeepingCheck {
     misplaced += isPlaced ? 0 : 1;
   }
 
-  private void countCold(long cell) {
+  private void countCold(long entry, long cell) {
     Tiering tiering = keyspace.tiering();
     allEntries++;
     if (Cell.isStub(cell)) {
       stubs++;
+      int file = Objects.requireNonNull(tiering).values().fileNumber(cell);
       savedBytes += ColdValues.savedBy(cell);
-      coldBytes.merge(Stub.file(Stub.body(cell)), (long) Cell.valueLength(cell), Long::sum);
-    } else if (tiering != null && tiering.values().isMovable(cell)) {
-      movableBytes += Cell.valueLength(cell);
+      coldBytes.merge(file, (long) Cell.valueLength(cell), Long::sum);
+    } else if (tiering != null && tiering.values().isMovable(cell) && !CellArena.isMapped(entry)) {
+      movableBytes += ColdValues.movableBy(cell);
     }
   }
 
@@ -143,7 +146,7 @@ public final class BookkeepingCheck {
     compare("values to free", keyspace.writer().pages().queued(), detached);
     compare(
         "bytes of the arena",
-        keyspace.arena().usedBytes(),
+        keyspace.memory().cellBytes() - savedBytes,
         cellBytes + index.walk().tableBytes() + keyspace.views().heldBytes());
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
@@ -26,6 +27,13 @@ final class ColdSweep {
 
   private static final int ENTRIES_OF_SCAN = 16;
   private static final int STEPS_OF_ENTRY = 10;
+  private static final int HASHED_BYTES_OF_STEP = 8;
+
+  /** The saved bytes from which only a value's idleness decides. */
+  private static final long FULL_GAIN = 256;
+
+  /** From so many times the size of a first file, a mapped cell keeps its file when it goes cold. */
+  private static final int OWN_FILE_FACTOR = 4;
 
   private final Keyspace keyspace;
   private final ColdTier tier;
@@ -90,13 +98,23 @@ final class ColdSweep {
         values.prefetch(cell);
         add(entry);
       }
-    } else if (values.isMovable(cell)) {
-      int level = keyspace.use().idlenessLevel(Cell.access(cell), ColdTier.LEVELS);
-      sample[level] += Cell.valueLength(cell);
+    } else if (values.isMovable(cell) && !CellArena.isMapped(entry)) {
+      long gain = ColdValues.movableBy(cell);
+      int idleness = keyspace.use().idlenessLevel(Cell.access(cell), ColdTier.LEVELS);
+      int level = Math.max(0, idleness - handicap(gain));
+      sample[level] += gain;
       if (level >= cutoff) {
         add(entry);
       }
     }
+  }
+
+  /**
+   * A cold read costs the same for all short values, so one that saves half as much must be idle
+   * for twice as long. That is two levels.
+   */
+  private static int handicap(long gain) {
+    return gain >= FULL_GAIN ? 0 : 2 * (Long.SIZE - 1 - Long.numberOfLeadingZeros(FULL_GAIN / gain));
   }
 
   /** Adds a movable or cold entry to the next {@link #flush}, at most once. */
@@ -130,22 +148,13 @@ final class ColdSweep {
   }
 
   private boolean write(int first, int end, int bytes) {
-    long buffer = NativeMemory.allocate(bytes);
-    long address;
-    try {
-      long at = buffer;
-      for (int i = first; i < end; i++) {
-        NativeMemory.copy(keyspace.valueAddress(batch[i]), at, length(batch[i]));
-        at += length(batch[i]);
-      }
-      address = values.append(buffer, bytes);
-    } finally {
-      NativeMemory.free(buffer);
-    }
+    long address =
+        end == first + 1
+            ? values.append(keyspace.valueAddress(batch[first]), bytes)
+            : appendTogether(first, end, bytes);
     if (address == 0) {
       return false;
     }
-    keyspace.effort().report(bytes / 2);
     for (int i = first; i < end; i++) {
       int length = length(batch[i]);
       place(batch[i], values.openFile(), address);
@@ -154,19 +163,57 @@ final class ColdSweep {
     return true;
   }
 
+  private long appendTogether(int first, int end, int bytes) {
+    long buffer = NativeMemory.allocate(bytes);
+    try {
+      long at = buffer;
+      for (int i = first; i < end; i++) {
+        NativeMemory.copy(keyspace.valueAddress(batch[i]), at, length(batch[i]));
+        at += length(batch[i]);
+      }
+      return values.append(buffer, bytes);
+    } finally {
+      NativeMemory.free(buffer);
+    }
+  }
+
   /** Makes an entry a stub whose value is at this address. */
   private void place(long entry, int file, long address) {
     long cell = arena.address(entry);
+    int length = Cell.valueLength(cell);
+    long source = values.isLong(length) ? keyspace.valueAddress(entry) : 0;
+    long place = values.place(file, address, source, length);
     if (Cell.isStub(cell)) {
-      values.count(cell, -1);
-      Stub.place(Stub.body(cell), file, address);
-      values.count(cell, 1);
+      values.count(entry, cell, -1);
+      Stub.place(Stub.body(cell), place);
+      values.count(entry, cell, 1);
       return;
     }
+    if (values.isLong(length)) {
+      keyspace.effort().announce(length / HASHED_BYTES_OF_STEP);
+    }
     long stub = arena.allocate(Stub.size(cell));
-    Stub.create(cell, arena.address(stub));
-    Stub.place(Stub.body(arena.address(stub)), file, address);
+    Stub.create(cell, arena.address(stub), place);
     keyspace.writer().exchange(entry, stub);
+  }
+
+  /**
+   * Makes a mapped cell cold. A shorter one moves to a shared file if the disk takes it, so that
+   * the files stay few.
+   */
+  void adopt(MappedCells.Mapped cell) {
+    if (!values.isMovable(cell.address)) {
+      moveToMemory(cell.ref);
+      return;
+    }
+    if (cell.fileBytes() < OWN_FILE_FACTOR * tier.fileBytesMin()) {
+      add(cell.ref);
+      if (flush()) {
+        return;
+      }
+    }
+    cell.handOver();
+    adopt(cell.ref, values.adopt(cell.file, cell.fileBytes()));
   }
 
   /**
@@ -187,9 +234,14 @@ final class ColdSweep {
     if (values.isMovable(cell)) {
       place(entry, file, Cell.valueAt(cell));
     } else {
-      long copy = arena.allocate(Cell.size(cell));
-      NativeMemory.copy(cell, arena.address(copy), Cell.size(cell));
-      keyspace.writer().exchange(entry, copy);
+      moveToMemory(entry);
     }
+  }
+
+  private void moveToMemory(long entry) {
+    long cell = arena.address(entry);
+    long copy = arena.allocate(Cell.size(cell));
+    NativeMemory.copy(cell, arena.address(copy), Cell.size(cell));
+    keyspace.writer().exchange(entry, copy);
   }
 }

@@ -111,6 +111,11 @@ public final class EntryWriter {
     return Cell.isStub(cell) ? cold.load(cell) : Cell.valueAt(cell);
   }
 
+  /** As {@link #valueAt(long)}, if only so many bytes from {@code from} on will be read. */
+  long valueAt(long cell, int from, int count) {
+    return Cell.isStub(cell) ? cold.load(cell, from, count) : Cell.valueAt(cell);
+  }
+
   /** A page was looked up. Only tiering needs to know when pages are used. */
   void usedPage(long cell) {
     if (cold != null) {
@@ -354,7 +359,9 @@ public final class EntryWriter {
     cell = arena.address(grown);
     Cell.valueLength(cell, newLength);
     traffic.grow(newLength - length);
-    NativeMemory.zero(Cell.valueAt(cell) + length, newLength - length);
+    if (grown == entry || !CellArena.isMapped(grown)) { // A new file reads as zeros.
+      NativeMemory.zero(Cell.valueAt(cell) + length, newLength - length);
+    }
     if (grown == entry) { // A copy has been announced, with its new length.
       made(grown, slot, hash);
     }
@@ -371,7 +378,7 @@ public final class EntryWriter {
     }
     if (journal != null) { // Patches cannot lengthen a string again.
       locate(entry);
-      journal.changing(cell, placedHash);
+      journal.changing(cell, placedHash, cold);
     }
     if (newLength < length / 2 || !Cell.needsWide(keyLength, newLength)) {
       return splice(entry, newLength, length - newLength, keyScratch, 0, 0);
@@ -424,7 +431,7 @@ public final class EntryWriter {
     if (Cell.wide(cell) != Cell.needsWide(keyLength, length)
         || arena.capacity(entry) != CellArena.capacityFor(size)
         || needed(entry, slot, hash)) {
-      spliced = allocate(slot, size, length);
+      spliced = allocateCopy(cell, slot, size, length);
       to = arena.address(spliced);
       int access = Cell.access(cell);
       Cell.begin(to, Cell.type(cell), keyLength, length, Cell.expireAt(cell), access, epoch);
@@ -556,7 +563,7 @@ public final class EntryWriter {
     }
     countCold(entry, slot, -1);
     if (journal != null && count == ALL) {
-      journal.changing(arena.address(entry), hash);
+      journal.changing(arena.address(entry), hash, cold);
     } else if (journal != null) {
       journal.changing(arena.address(entry), hash, from, count, this);
     }
@@ -588,7 +595,7 @@ public final class EntryWriter {
 
   /** A stub counts for its slot at the size of its value. */
   private void countCold(long entry, int slot, int sign) {
-    long saved = cold == null ? 0 : cold.count(arena.address(entry), sign);
+    long saved = cold == null ? 0 : cold.count(entry, arena.address(entry), sign);
     if (saved != 0) {
       count(slot, saved);
     }
@@ -622,6 +629,16 @@ public final class EntryWriter {
     return entry;
   }
 
+  /** As {@link #allocate}, for a changed copy of a cell. */
+  private long allocateCopy(long cell, int slot, long size, int valueLength) {
+    if (!Cell.isStub(cell) || !cold.staysInFile(valueLength)) {
+      return allocate(slot, size, valueLength);
+    }
+    long entry = arena.overflow(size, valueLength);
+    count(slot, arena.capacity(entry));
+    return entry;
+  }
+
   private void dispose(long entry, int slot, long hash) {
     count(slot, -arena.capacity(entry));
     if (keyEntry == entry) {
@@ -646,6 +663,7 @@ public final class EntryWriter {
         && listener == null
         && journal == null
         && !arena.isLent(entry)
+        && !CellArena.isMapped(entry)
         && !isCold(entry)) {
       return entry;
     }
@@ -672,7 +690,7 @@ public final class EntryWriter {
   private long copy(long entry, int slot, long hash, int valueLength, long size, long expireAt) {
     long from = arena.address(entry);
     long value = valueAt(from);
-    long made = allocate(slot, size, valueLength);
+    long made = allocateCopy(from, slot, size, valueLength);
     long to = beginCopy(from, made, valueLength, expireAt);
     NativeMemory.copy(value, Cell.valueAt(to), Math.min(valueLength, Cell.valueLength(from)));
     return replace(entry, made, slot, hash);

@@ -392,7 +392,7 @@ public final class Keyspace implements AutoCloseable {
     long cell = cell(entry);
     checkWithin(cell, from, count);
     writer.traffic().touch(count);
-    NativeMemory.copyOut(writer.valueAt(cell) + from, to, at, count);
+    NativeMemory.copyOut(writer.valueAt(cell, from, count) + from, to, at, count);
   }
 
   /**
@@ -402,8 +402,11 @@ public final class Keyspace implements AutoCloseable {
   public NativeBytes lendValue(long entry, int from, int count) {
     long cell = cell(entry);
     checkWithin(cell, from, count);
+    if (Cell.isStub(cell) && writer.cold().isLong(count)) {
+      return writer.cold().lend(cell, from, count);
+    }
     if (count <= SizeClasses.MAX || !arena.isBlock(entry)) {
-      long value = writer.valueAt(cell);
+      long value = writer.valueAt(cell, from, count);
       NativeBytes copy = new NativeBytes(count);
       NativeMemory.copy(value + from, copy.address(0, count), count);
       return copy;

@@ -110,7 +110,7 @@ public final class KeyspaceMemory {
   /** The part of {@link #usedBytes} that is not in memory, because values are cold. */
   public long savedBytes() {
     Tiering tiering = keyspace.tiering();
-    return tiering == null ? 0 : tiering.values().savedBytes();
+    return tiering == null ? 0 : tiering.savedBytes();
   }
 
   /** By how many bytes the heap buffers that commands reuse have grown. */

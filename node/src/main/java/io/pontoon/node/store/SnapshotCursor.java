@@ -233,7 +233,8 @@ public final class SnapshotCursor implements AutoCloseable {
     int count = Math.min(length - written, Math.max(target - block.length(), 1));
     block.putByte(SnapshotFormat.PART);
     block.putVarint(count);
-    SnapshotFormat.writeNative(block, valueAt(cell) + written, count);
+    long value = Cell.isStub(cell) ? cold.load(cell, written, count) : Cell.valueAt(cell);
+    SnapshotFormat.writeNative(block, value + written, count);
     written += count;
     if (written == length) {
       written = -1;

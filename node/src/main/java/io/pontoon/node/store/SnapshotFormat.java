@@ -104,7 +104,10 @@ final class SnapshotFormat {
       } catch (IllegalArgumentException damaged) {
         throw new IllegalArgumentException("damaged snapshot: " + damaged.getMessage(), damaged);
       }
-      relieve();
+      // A value that went cold before it is complete would be copied back for its next part.
+      if (!midValue()) {
+        relieve();
+      }
     }
 
     private void loaded(ValueType type, byte[] key, int offset, int length, int valueLength) {
@@ -162,6 +165,7 @@ final class SnapshotFormat {
       // Whether it lies in pages stands in its first byte, which is not here yet.
       passesOver = !selection.takes(type, slot, type != ValueType.STRING, longLength);
       if (!passesOver) {
+        relieve();
         into.putEntry(type, longKey, 0, keyLength, block, 0, 0, expireAt);
       }
     }

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.cold.TierUsage;
@@ -22,7 +23,7 @@ public final class Tiering {
    * A sweep visits at most one entry for so many bytes that it owes. If movable values are rarer
    * than that, finding them costs too much, and they count as fixed.
    */
-  private static final int BYTES_OF_VISIT = 4;
+  private static final int BYTES_OF_VISIT = 2;
 
   /** The garbage for each entry at which collecting it is worth a walk over all entries. */
   private static final int GARBAGE_OF_VISIT = 16;
@@ -35,11 +36,13 @@ public final class Tiering {
   private final CellArena arena;
   private final ColdValues values;
   private final OverflowCells overflow;
+  private final MappedCells mapped;
   private final ColdSweep sweep;
   private final ColdPrefetch prefetch;
   private final long step;
   private TierUsage reported = TierUsage.NONE;
   private long reportedCellBytes;
+  private long reportedMappedBytes;
   private long otherBytes;
 
   Tiering(Keyspace keyspace, ColdTier tier) {
@@ -51,7 +54,8 @@ public final class Tiering {
     this.sweep = new ColdSweep(keyspace, tier, values);
     this.prefetch = new ColdPrefetch(keyspace, values);
     this.step = tier.reportedStep();
-    arena.overflowInto(overflow, tier.valueBytesMin(), ColdTier.VALUE_BYTES_MAX);
+    this.mapped = values.mapped();
+    arena.overflowInto(overflow, tier.valueBytesMin(), mapped, tier.longValueBytes());
     arena.overflowAbove(tier.allowance());
   }
 
@@ -68,10 +72,15 @@ public final class Tiering {
     return reported;
   }
 
+  /** How much more memory the keyspace would take without files. */
+  long savedBytes() {
+    return values.savedBytes() + mapped.bytes();
+  }
+
   /** See {@link Keyspace#relieve}. */
   void relieve() {
     long added = arena.usedBytes() - reportedCellBytes;
-    if (Math.abs(added) < step && overflow.isEmpty()) {
+    if (Math.abs(added) < step && overflow.isEmpty() && mapped.bytes() == reportedMappedBytes) {
       return;
     }
     report();
@@ -120,6 +129,7 @@ public final class Tiering {
   public void tick(long other) {
     otherBytes = other;
     values.nextCycle();
+    mapped.tick();
     report();
   }
 
@@ -128,10 +138,11 @@ public final class Tiering {
     if (!overflow.isEmpty()) {
       sweep.adopt(overflow);
     }
+    mapped.due().forEach(sweep::adopt);
     if (keyspace.journals().isIdle()) {
       values.deleteUnusedFiles();
     }
-    long hot = keyspace.memory().usedBytes() - values.savedBytes() + otherBytes;
+    long hot = keyspace.memory().usedBytes() - savedBytes() + otherBytes;
     long movable = Math.max(0, values.movableBytes() - BYTES_OF_VISIT * values.entries());
     long garbage = values.collectableBytes();
     boolean isWorthwhile =
@@ -139,13 +150,14 @@ public final class Tiering {
     replace(
         new TierUsage(
             hot,
-            hot - movable - keyspace.views().heldBytes(),
+            hot - movable - (keyspace.views().heldBytes() - mapped.heldBytes()),
             movable,
-            values.savedBytes(),
+            savedBytes(),
             values.stubs(),
             values.coldBytes(),
             isWorthwhile ? garbage : 0));
     reportedCellBytes = arena.usedBytes();
+    reportedMappedBytes = mapped.bytes();
     arena.overflowAbove(reportedCellBytes + tier.allowance());
   }
 

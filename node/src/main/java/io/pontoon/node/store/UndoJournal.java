@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Stub;
@@ -92,21 +93,41 @@ final class UndoJournal {
     databases = databases == null ? before : databases;
   }
 
-  /** An entry is about to be changed or removed. */
-  void changing(long cell, long hash) {
+  /** An entry is about to be changed or removed. {@code cold} is null without tiering. */
+  void changing(long cell, long hash, @Nullable ColdValues cold) {
     int place = find(cell, hash);
     if (known[place] != 0 && kind(known[place]) != SHAPE) {
       return;
     }
     int length = Cell.valueLength(cell);
-    if (!Cell.isStub(cell)) {
+    long record =
+        Cell.isStub(cell)
+            ? append(STUB, cell, hash, Stub.body(cell), Stub.BODY)
+            : spill(cell, hash, cold);
+    if (record == 0) {
       remember(place, append(WHOLE, cell, hash, Cell.valueAt(cell), length));
       return;
     }
-    long record = append(STUB, cell, hash, Stub.body(cell), Stub.BODY);
     NativeMemory.putInt(log + record + LENGTH, length);
     omittedBytes += size(Cell.keyLength(cell), length) - size(Cell.keyLength(cell), Stub.BODY);
     remember(place, record);
+  }
+
+  /** Records a value as a stub if memory has no room for it; otherwise returns 0. */
+  private long spill(long cell, long hash, @Nullable ColdValues cold) {
+    int length = Cell.valueLength(cell);
+    if (cold == null || !cold.spills(cell, end + length)) {
+      return 0;
+    }
+    long value = Cell.valueAt(cell);
+    long address = cold.append(value, length);
+    if (address == 0) {
+      return 0;
+    }
+    long record = append(STUB, cell, hash, value, Stub.BODY);
+    long body = log + record + KEY + Cell.keyLength(cell);
+    Stub.createBody(cell, body, cold.place(cold.openFile(), address, value, length));
+    return record;
   }
 
   /**
@@ -115,7 +136,7 @@ final class UndoJournal {
    */
   void changing(long cell, long hash, int from, int count, EntryWriter writer) {
     if (Cell.valueLength(cell) <= COPIED_BYTES_MAX || Cell.type(cell) != ValueType.STRING.code) {
-      changing(cell, hash);
+      changing(cell, hash, writer.cold());
       return;
     }
     int place = find(cell, hash);
@@ -131,11 +152,11 @@ final class UndoJournal {
     }
     long patched = NativeMemory.getInt(log + shape + POSITION) + size(Cell.keyLength(cell), count);
     if (patched > length) {
-      changing(cell, hash);
+      changing(cell, hash, writer.cold());
     } else {
       NativeMemory.putInt(log + shape + POSITION, (int) patched);
-      long bytes = writer.valueAt(cell) + from;
-      long patch = append(PATCH, cell, hash, bytes, Math.min(count, length - from));
+      int kept = Math.min(count, length - from);
+      long patch = append(PATCH, cell, hash, writer.valueAt(cell, from, kept) + from, kept);
       NativeMemory.putInt(log + patch + POSITION, from);
     }
   }
@@ -240,11 +261,18 @@ final class UndoJournal {
       int kind = kind(record);
       int keyLength = NativeMemory.getInt(at + KEY_LENGTH);
       int length = NativeMemory.getInt(at + LENGTH);
-      int stored = keyLength + (kind == SHAPE ? 0 : kind == STUB ? Stub.BODY : length);
-      bytes = stored > bytes.length ? new byte[stored] : bytes;
-      NativeMemory.copyOut(at + KEY, bytes, 0, stored);
       ValueType type = ValueType.of(NativeMemory.getByte(at + TYPE));
       long expireAt = NativeMemory.getLong(at + EXPIRE_AT);
+      boolean isLong = kind == WHOLE && type == ValueType.STRING && length > Keyspace.HEAP_COPY_MAX;
+      int stored = keyLength + (kind == SHAPE || isLong ? 0 : kind == STUB ? Stub.BODY : length);
+      bytes = stored > bytes.length ? new byte[stored] : bytes;
+      NativeMemory.copyOut(at + KEY, bytes, 0, stored);
+      if (isLong) { // The heap may be smaller than the string.
+        int slot = keyspace.rules().slot(bytes, 0, keyLength);
+        long made = keyspace.writer().put(type, slot, bytes, 0, keyLength, null, 0, length, expireAt);
+        NativeMemory.copy(at + KEY + keyLength, keyspace.valueAddress(made), length);
+        continue;
+      }
       if (kind == WHOLE || kind == STUB) {
         keyspace.putStored(type, bytes, keyLength, length, expireAt, kind == STUB);
         continue;

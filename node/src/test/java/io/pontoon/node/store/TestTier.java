@@ -33,6 +33,13 @@ public final class TestTier implements ColdTier {
         new TierLimits(memory, 10 * memory, memory, 256, memory / 8), open(disk, failures));
   }
 
+  /** As {@link #limitedTo}, with a node's shortest cold value. */
+  public static NodeTier withUsualLengths(long memory, Disk disk, List<Exception> failures) {
+    int shortest = TierLimits.of(memory, memory).valueBytesMin();
+    return new NodeTier(
+        new TierLimits(memory, 10 * memory, memory, shortest, memory / 8), open(disk, failures));
+  }
+
   private static ColdDirectory open(Disk disk, List<Exception> failures) {
     try {
       return ColdDirectory.open(disk, Runnable::run, Clock.system(), 0, 1L << 40, failures::add);

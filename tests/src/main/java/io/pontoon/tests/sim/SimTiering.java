@@ -25,6 +25,8 @@ public final class SimTiering {
 
   private static final long DATA_MAX = 8 * MEMORY_MAX;
 
+  private static final int SHORTEST_COLD_MAX = 256;
+
   /** Most bits are in garbage, or in values that nobody reads again. */
   private static final int FLIPPED_BITS = 16;
 
@@ -73,7 +75,7 @@ public final class SimTiering {
             limits.memoryMax(),
             limits.dataMax(),
             random.magnitude(16 << 10, 512 << 10),
-            (int) random.magnitude(1, limits.valueBytesMin()),
+            (int) random.magnitude(1, SHORTEST_COLD_MAX),
             random.magnitude(4 << 10, 64 << 10));
     world.say(() -> node + " has " + lowered);
     return lowered;
@@ -112,11 +114,14 @@ public final class SimTiering {
   /**
    * Flips bits in the cold files, or makes their reads fail, until the node restarts. Returns false
    * if it has done nothing. A lane that stalls within a command has verified its values already,
-   * and on a real machine they would be in memory.
+   * and on a real machine they would be in memory. So would a value that is being written in place.
    */
   public boolean damage(boolean flipsBits, SimRandom by) {
     List<String> files = files();
     if (tier() == null || files.isEmpty() || node.loops().stream().anyMatch(world::isStalled)) {
+      return false;
+    }
+    if (flipsBits && TierAudit.hasMappedCells(node)) {
       return false;
     }
     isDamaged = true;

@@ -2,12 +2,7 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
-import io.pontoon.node.store.cold.ColdTier;
-import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
-import io.pontoon.node.store.memory.KeyHash;
-import java.lang.foreign.MemorySegment;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /** A replica's whole state in a few numbers, which are equal for equal states. */
@@ -22,7 +17,7 @@ record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest book
       return new StateDigest(Digest.EMPTY, 0, replica.machine().stamp(), 0, Digest.EMPTY);
     }
     return new StateDigest(
-        machine.keyspace().runningDigest(StateDigest::hash),
+        machine.keyspace().runningDigest(Digest::hash),
         machine.slotsDigest(),
         machine.stamp(),
         machine.sessions(),
@@ -35,21 +30,6 @@ record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest book
    */
   boolean isConfirmedBy(Replica replica) {
     return !(replica.machine() instanceof KeyspaceStateMachine machine)
-        || machine.keyspace().digest(StateDigest::hash).equals(keys);
-  }
-
-  @SuppressWarnings("restricted") // The value is in the store's native memory.
-  static long hash(long cell) {
-    int length = Cell.valueLength(cell);
-    // A stub has only the store's hash.
-    if (length <= ColdTier.VALUE_BYTES_MAX) {
-      return Digest.hash(cell);
-    }
-    CRC32C checksum = new CRC32C();
-    checksum.update(MemorySegment.ofAddress(Cell.valueAt(cell)).reinterpret(length).asByteBuffer());
-    long hash =
-        KeyHash.of(
-            Cell.keyAt(cell), Cell.keyLength(cell), ((long) length << 32) | checksum.getValue());
-    return KeyHash.mix(hash + Cell.expireAt(cell)) + Cell.type(cell);
+        || machine.keyspace().digest(Digest::hash).equals(keys);
   }
 }

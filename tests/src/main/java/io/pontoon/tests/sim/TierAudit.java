@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim;
 
+import java.util.Objects;
+import java.util.ArrayList;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.replica.Replica;
@@ -8,7 +10,6 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Tiering;
 import io.pontoon.node.store.cold.TierUsage;
 import io.pontoon.node.store.index.Cell;
-import io.pontoon.node.store.index.Stub;
 import io.pontoon.tests.sim.base.Exchange;
 import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -89,18 +90,31 @@ public final class TierAudit {
     return tiering != null && tiering.values().stubs() > 0;
   }
 
+  /** Whether a node is writing a long value in a file, which has no hashes until it is cold. */
+  static boolean hasMappedCells(SimNode node) {
+    return keyspaces(node).stream()
+        .map(Keyspace::tiering)
+        .anyMatch(tiering -> tiering != null && tiering.values().mapped().files() > 0);
+  }
+
+  private static List<Keyspace> keyspaces(SimNode node) {
+    List<Keyspace> all = new ArrayList<>();
+    for (Lane lane : Objects.requireNonNull(node.core()).lanes().all()) {
+      for (int i = 0; i < lane.replicas().size(); i++) {
+        if (lane.replicas().at(i).machine() instanceof KeyspaceStateMachine machine) {
+          all.add(machine.keyspace());
+        }
+      }
+    }
+    return all;
+  }
+
   private static @Nullable SimFailure failure(SimNode node) {
     if (node.core() == null) {
       return null;
     }
     Holdings held = new Holdings();
-    for (Lane lane : node.core().lanes().all()) {
-      for (int i = 0; i < lane.replicas().size(); i++) {
-        if (lane.replicas().at(i).machine() instanceof KeyspaceStateMachine machine) {
-          held.add(machine.keyspace());
-        }
-      }
-    }
+    keyspaces(node).forEach(held::add);
     TierUsage usage = node.tiering().usage();
     if (!usage.equals(held.reported)
         || usage.coldValues() != held.stubs
@@ -130,15 +144,15 @@ public final class TierAudit {
       }
       reported = reported.replace(TierUsage.NONE, tiering.usage());
       Set<Integer> numbers = new HashSet<>();
-      keyspace.digest(cell -> visit(cell, numbers));
-      files += numbers.size();
+      keyspace.digest(cell -> visit(cell, tiering, numbers));
+      files += numbers.size() + tiering.values().mapped().files();
     }
 
-    private long visit(long cell, Set<Integer> numbers) {
+    private long visit(long cell, Tiering tiering, Set<Integer> numbers) {
       if (Cell.isStub(cell)) {
         stubs++;
         coldBytes += Cell.valueLength(cell);
-        numbers.add(Stub.file(Stub.body(cell)));
+        numbers.add(tiering.values().fileNumber(cell));
       }
       return 0;
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.node.command.ScriptSources;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.DigestChain;
 import io.pontoon.tests.sim.base.SimRandom;
@@ -17,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StateDigestTest {
   @ParameterizedTest
-  @ValueSource(ints = {8, ColdTier.VALUE_BYTES_MAX, ColdTier.VALUE_BYTES_MAX + 1})
+  @ValueSource(ints = {8, 1 << 20, (1 << 20) + 1})
   void keyValueAndExpiryAllCount(int length) {
     String value = "x".repeat(length);
     List<Digest> digests =
@@ -42,7 +41,7 @@ class StateDigestTest {
         change(keyspace, random);
         if (random.chance(0.2)) {
           assertEquals(
-              keyspace.digest(StateDigest::hash), keyspace.runningDigest(StateDigest::hash));
+              keyspace.digest(Digest::hash), keyspace.runningDigest(Digest::hash));
         }
       }
     }
@@ -92,7 +91,7 @@ class StateDigestTest {
   private static Digest ofKey(String key, String value, long expireAt) {
     try (Keyspace keyspace = new Keyspace()) {
       keyspace.putString(bytes(key), 0, key.length(), bytes(value), 0, value.length(), expireAt);
-      return keyspace.digest(StateDigest::hash);
+      return keyspace.digest(Digest::hash);
     }
   }
 

@@ -112,6 +112,11 @@ public class NodeTier implements ColdTier {
   }
 
   @Override
+  public boolean keepsHot(long bytes) {
+    return usage.hotBytes() + bytes <= (isStarting ? LOADING : URGENT) * limits.hotMax();
+  }
+
+  @Override
   public boolean isShort() {
     return fill() > SHORT && usage.movableBytes() > 0;
   }

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane.tier;
 
+import io.pontoon.node.store.index.Stub;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,8 +16,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record TierLimits(
     long memoryMax, long dataMax, long hotMax, int valueBytesMin, long fileBytesMin) {
-  /** A shorter value would save too little beside its stub. */
-  private static final int VALUE_BYTES_MIN = 256;
+  /** A shorter value takes no more memory than its stub would. */
+  private static final int VALUE_BYTES_MIN = Stub.BODY + 1;
 
   private static final long FILE_BYTES_MIN = 4 << 20;
 

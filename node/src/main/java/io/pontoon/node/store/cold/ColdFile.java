@@ -1,5 +1,7 @@
 package io.pontoon.node.store.cold;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.pontoon.node.store.memory.ColdFiles;
 import org.jspecify.annotations.NullMarked;
 
@@ -11,6 +13,12 @@ final class ColdFile {
   final long size;
   long writtenBytes = ColdFiles.MARGIN;
 
+  /** The numbers of its extents; see {@link ColdPlaces}. */
+  final int[] extents;
+
+  /** Of the long values that were written to it, by their places. */
+  final Map<Long, BlockHashes> longValues = new TreeMap<>();
+
   /** The bytes of the values whose stubs are in the index. */
   long liveBytes;
 
@@ -19,10 +27,14 @@ final class ColdFile {
 
   boolean isSealed;
 
+  /** Its owner, and each reply that reads from it. */
+  private int users = 1;
+
   ColdFile(ColdFiles.File port, int number, long size) {
     this.port = port;
     this.number = number;
     this.size = size;
+    this.extents = new int[ColdPlaces.extentsOf(size)];
   }
 
   long end() {
@@ -40,5 +52,22 @@ final class ColdFile {
   void seal() {
     isSealed = true;
     port.seal();
+  }
+
+  /** Keeps the file until a call of {@link #takeBack}. */
+  void lend() {
+    users++;
+  }
+
+  void takeBack() {
+    if (--users == 0) {
+      port.delete();
+    }
+  }
+
+  /** Deletes the file as soon as it is no longer lent. */
+  void delete() {
+    isSealed = true;
+    takeBack();
   }
 }

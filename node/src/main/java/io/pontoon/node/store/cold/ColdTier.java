@@ -12,9 +12,6 @@ public interface ColdTier {
   /** The number of idleness levels. Level 0 is for values that were just used. */
   int LEVELS = 64;
 
-  /** The longest value that may go cold, because each read of it loads and verifies all of it. */
-  int VALUE_BYTES_MAX = 1 << 20;
-
   ColdFiles files();
 
   /** The shortest value that may go cold; at least 1. */
@@ -22,6 +19,16 @@ public interface ColdTier {
 
   /** The size of a keyspace's first files. Later ones grow with its data. */
   long fileBytesMin();
+
+  /** The length from which a cold value is verified in blocks, and is changed in a mapped file. */
+  default int longValueBytes() {
+    return Math.clamp(fileBytesMin() / 4, 1 << 10, 1 << 20);
+  }
+
+  /** Whether the memory can take so many more bytes without moving values that are in use. */
+  default boolean keepsHot(long bytes) {
+    return false;
+  }
 
   /** By how much a keyspace's memory may change before it calls {@link #report}. */
   long reportedStep();

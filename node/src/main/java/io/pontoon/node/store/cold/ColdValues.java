@@ -1,5 +1,8 @@
 package io.pontoon.node.store.cold;
 
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeBytes;
+import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.Effort;
@@ -29,10 +32,21 @@ public final class ColdValues {
   /** The pause that is announced before waiting for the disk, about two seconds. */
   private static final long STEPS_OF_CATCH_UP = 40_000_000;
 
+  /** The size of one write, between which a writer waits for the disk. */
+  private static final int WRITE_BYTES_MAX = 256 << 10;
+
+  /** A shorter value takes little room beside the rest of its record in an undo journal. */
+  private static final int SPILLED_BYTES_MIN = 128;
+
   private final ColdTier tier;
   private final Effort effort;
   private final int valueBytesMin;
+  private final int longValueBytes;
+  private final int blockBytes;
   private final int movableTypes;
+  private final ColdPlaces places = new ColdPlaces();
+  private final VerifiedPlaces verified = new VerifiedPlaces();
+  private final MappedCells mapped = new MappedCells(this::createOverflow);
 
   /** Indexed by the files' numbers; a deleted file's number is used again. */
   private final List<@Nullable ColdFile> files = new ArrayList<>(0);
@@ -40,7 +54,6 @@ public final class ColdValues {
   private @Nullable ColdFile open;
   private @Nullable ReadAhead readAhead;
   private LongConsumer loadListener = _ -> {};
-  private int cycle = 1;
   private long entries;
   private long stubs;
   private long coldBytes;
@@ -52,6 +65,8 @@ public final class ColdValues {
     this.tier = tier;
     this.effort = effort;
     this.valueBytesMin = tier.valueBytesMin();
+    this.longValueBytes = tier.longValueBytes();
+    this.blockBytes = longValueBytes / BlockHashes.BLOCKS_OF_STEP;
     this.movableTypes = movableTypes;
   }
 
@@ -62,30 +77,55 @@ public final class ColdValues {
 
   /** Whether a cell holds a value that may go cold. */
   public boolean isMovable(long cell) {
-    int length = Cell.valueLength(cell);
-    return length >= valueBytesMin
-        && length <= ColdTier.VALUE_BYTES_MAX
+    return Cell.valueLength(cell) >= valueBytesMin
         && !Cell.isStub(cell)
         && (movableTypes & (1 << Cell.type(cell))) != 0;
   }
 
+  /** Whether a value of this length is verified in blocks, and is changed in a mapped file. */
+  public boolean isLong(int length) {
+    return length >= longValueBytes;
+  }
+
+  /** Whether the copy of a cold value must be in a file, because it would go cold again at once. */
+  public boolean staysInFile(int length) {
+    return isLong(length) && !tier.keepsHot(length);
+  }
+
+  /** Whether an undo journal of this size must store a cell's value in a file. */
+  public boolean spills(long cell, long journalBytes) {
+    return journalBytes > tier.fileBytesMin()
+        && Cell.valueLength(cell) >= SPILLED_BYTES_MIN
+        && isMovable(cell)
+        && !tier.keepsHot(journalBytes);
+  }
+
   /**
-   * Counts a cell that enters the index ({@code sign} 1) or leaves it (-1). Returns the change of
+   * Counts an entry that enters the index ({@code sign} 1) or leaves it (-1). Returns the change of
    * {@link #savedBytes}.
    */
-  public long count(long cell, int sign) {
+  public long count(long entry, long cell, int sign) {
     entries += sign;
-    long length = (long) sign * Cell.valueLength(cell);
     if (!Cell.isStub(cell)) {
-      movableBytes += isMovable(cell) ? length : 0;
+      if (CellArena.isMapped(entry)) {
+        mapped.count(entry, sign);
+      } else if (isMovable(cell)) {
+        movableBytes += sign * movableBy(cell);
+      }
       return 0;
     }
+    long length = (long) sign * Cell.valueLength(cell);
     long saved = sign * savedBy(cell);
     stubs += sign;
     coldBytes += length;
     savedBytes += saved;
     fileOf(cell).liveBytes += length;
     return saved;
+  }
+
+  /** What a movable cell adds to {@link #movableBytes}. */
+  public static long movableBy(long cell) {
+    return Math.max(1, savedBy(cell));
   }
 
   /** How much smaller a stub is than the cell of its value. */
@@ -99,7 +139,12 @@ public final class ColdValues {
   }
 
   private ColdFile fileOf(long stub) {
-    return Objects.requireNonNull(files.get(Stub.file(Stub.body(stub))), "a stub without its file");
+    return places.file(Stub.place(Stub.body(stub)));
+  }
+
+  /** The number of a stub's file, for checks. */
+  public int fileNumber(long stub) {
+    return fileOf(stub).number;
   }
 
   /**
@@ -109,38 +154,82 @@ public final class ColdValues {
    * @throws ColdReadError if the value cannot be read, or differs from what was written
    */
   public long load(long stub) {
-    long body = Stub.body(stub);
-    if (Stub.verified(body) != cycle) {
-      verify(stub, body);
+    long place = Stub.place(Stub.body(stub));
+    if (!verified.contains(place)) {
+      verify(stub, place);
+      verified.add(place);
     }
-    return Stub.address(body);
+    return places.address(place);
   }
 
-  private void verify(long stub, long body) {
-    ColdFile file = fileOf(stub);
-    long address = Stub.address(body);
+  /** As {@link #load(long)}, if only so many bytes from {@code from} on will be read. */
+  public long load(long stub, int from, int count) {
+    long place = Stub.place(Stub.body(stub));
+    if (!isLong(Cell.valueLength(stub)) || verified.contains(place)) {
+      return load(stub);
+    }
+    ColdFile file = places.file(place);
+    long address = places.address(place);
+    int blockEnd = Math.min(from - from % blockBytes + blockBytes, Cell.valueLength(stub));
+    boolean isInBlock = from + count <= blockEnd;
+    // A block is known by the place of its last byte, which is no value's place.
+    long block = places.placeOf(file, address + blockEnd - 1);
+    if (!isInBlock || !verified.contains(block)) {
+      loading(file, address + from, count);
+      blocksAt(place).load(from, count);
+      if (isInBlock && count > 0) {
+        verified.add(block);
+      }
+    }
+    return address;
+  }
+
+  /** A range of a long cold value, without a copy. The caller must release it. */
+  public NativeBytes lend(long stub, int from, int count) {
+    return blocksAt(Stub.place(Stub.body(stub))).lend(from, count);
+  }
+
+  private BlockHashes blocksAt(long place) {
+    return Objects.requireNonNull(places.file(place).longValues.get(place), "no block hashes");
+  }
+
+  private void verify(long stub, long place) {
+    ColdFile file = places.file(place);
+    long body = Stub.body(stub);
+    long address = places.address(place);
     int length = Cell.valueLength(stub);
+    loading(file, address, Math.min(length, longValueBytes));
+    loadListener.accept(stub);
+    if (isLong(length)) {
+      blocksAt(place).load(0, length);
+      return;
+    }
+    file.port.load(address, length);
+    if (Digest.contentHash(stub, address) != Stub.hash(body)) {
+      throw file.port.damaged(address);
+    }
+  }
+
+  private void loading(ColdFile file, long address, int length) {
     if (readAhead == null) {
       readAhead = new ReadAhead();
     }
     effort.report(STEPS_OF_LOAD);
     readAhead.loading(file, address, length);
-    loadListener.accept(stub);
-    file.port.load(address, length);
-    if (Digest.contentHash(stub, address) != Stub.hash(body)) {
-      throw file.port.damaged(address);
-    }
-    Stub.verified(body, cycle);
   }
 
   /** Makes the next {@link #load} of each value verify it again, since the cache may drop it. */
   public void nextCycle() {
-    cycle = cycle == -1 ? 1 : cycle + 1;
+    verified.nextCycle();
   }
 
-  /** Starts reading a stub's value, without waiting for it. */
+  /** Starts reading a stub's value, without waiting for it. Of a long one little may be needed. */
   public void prefetch(long stub) {
-    fileOf(stub).port.prefetch(Stub.address(Stub.body(stub)), Cell.valueLength(stub));
+    long place = Stub.place(Stub.body(stub));
+    int length = Cell.valueLength(stub);
+    if (!isLong(length) || Cell.type(stub) != ValueType.STRING.code) {
+      places.file(place).port.prefetch(places.address(place), Math.min(length, longValueBytes));
+    }
   }
 
   /**
@@ -156,7 +245,7 @@ public final class ColdValues {
       }
       long usual = Math.clamp(coldBytes / 4, tier.fileBytesMin(), FILE_BYTES_MAX);
       long size = Math.max(usual, count + 2L * ColdFiles.MARGIN);
-      ColdFiles.File created = tier.files().create(size, false);
+      ColdFiles.File created = places.hasRoom(size) ? tier.files().create(size, false) : null;
       if (created == null) {
         return 0;
       }
@@ -164,10 +253,18 @@ public final class ColdValues {
       open = file;
     }
     long address = file.end();
-    if (!file.port.write(from, address, count)) {
-      return 0;
+    for (int done = 0; done < count; ) {
+      int bytes = Math.min(count - done, WRITE_BYTES_MAX);
+      if (done > 0) {
+        awaitDisk();
+      }
+      if (!file.port.write(from + done, address + done, bytes)) {
+        return 0;
+      }
+      effort.report(bytes / 2);
+      file.writtenBytes += bytes;
+      done += bytes;
     }
-    file.writtenBytes += count;
     return address;
   }
 
@@ -176,10 +273,30 @@ public final class ColdValues {
     return Objects.requireNonNull(open).number;
   }
 
+  /**
+   * Returns the place, for a stub, of a value that has been stored in a file.
+   *
+   * @param source the address of the value that was stored
+   */
+  public long place(int fileNumber, long address, long source, int length) {
+    ColdFile file = Objects.requireNonNull(files.get(fileNumber));
+    long place = places.placeOf(file, address);
+    if (isLong(length)) {
+      file.longValues.put(
+          place, new BlockHashes(file, address, source, length, blockBytes, effort));
+    }
+    return place;
+  }
+
   /** Creates a file for overflowing cells; returns null if the disk does not take it. */
   public ColdFiles.@Nullable File createOverflow(long bytes) {
     awaitDisk();
-    return tier.files().create(bytes, true);
+    return places.hasRoom(bytes) ? tier.files().create(bytes, true) : null;
+  }
+
+  /** The long cells that are being written in files. They are not counted as stubs. */
+  public MappedCells mapped() {
+    return mapped;
   }
 
   /** Takes over a file of overflowing cells, and returns its number. */
@@ -205,6 +322,7 @@ public final class ColdValues {
     }
     ColdFile file = new ColdFile(port, number, size);
     files.set(number, file);
+    places.add(file);
     return file;
   }
 
@@ -233,9 +351,10 @@ public final class ColdValues {
         continue;
       }
       if (file.liveBytes == 0 && file.heldStubs == 0) {
-        file.isSealed = true;
-        file.port.delete();
+        file.delete();
         files.set(number, null);
+        places.remove(file);
+        verified.nextCycle(); // The file's places will be used again.
       } else if (!file.isSealed && file.isSparse() && file.garbageBytes() >= tier.fileBytesMin()) {
         file.seal();
       }
@@ -244,7 +363,7 @@ public final class ColdValues {
 
   /** Deletes all files. No stub may be used afterwards. */
   public void close() {
-    files.stream().filter(Objects::nonNull).forEach(file -> file.port.delete());
+    files.stream().filter(Objects::nonNull).forEach(ColdFile::delete);
     files.clear();
   }
 
@@ -267,7 +386,7 @@ public final class ColdValues {
     return savedBytes;
   }
 
-  /** The total length of the hot values that may go cold. */
+  /** How much less memory the cells would take if all that may go cold did. */
   public long movableBytes() {
     return movableBytes;
   }

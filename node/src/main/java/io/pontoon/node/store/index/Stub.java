@@ -8,22 +8,21 @@ import org.jspecify.annotations.NullMarked;
  * length. A body follows the key, in place of the value:
  *
  * <pre>
- * address of the value (7 bytes), first byte of the value (1), hash of key and value (8),
- * number of the file (4), the cycle in which the value was last verified (4)
+ * hash of key and value (8 bytes), place of the value (5), first byte of the value (1)
  * </pre>
  *
- * The first byte tells whether a value is paged or has expiring fields, so deleting, scanning and
- * expiring a key need no disk.
+ * The hash lets a checksum skip the disk. The first byte tells whether a value is paged or has
+ * expiring fields, so deleting, scanning and expiring a string or a small value need no disk
+ * either. The body's size decides how much short values gain from going cold.
  */
 @NullMarked
 public final class Stub {
-  public static final int BODY = 24;
+  public static final int BODY = 14;
+  public static final int PLACE_BITS = 40;
 
-  private static final int FIRST_BYTE = 7;
-  private static final long ADDRESS_MASK = (1L << (Byte.SIZE * FIRST_BYTE)) - 1;
-  private static final int HASH = 8;
-  private static final int FILE = 16;
-  private static final int VERIFIED = 20;
+  private static final int PLACE = 8;
+  private static final int PLACE_HIGH = 12;
+  private static final int FIRST_BYTE = 13;
 
   private Stub() {}
 
@@ -38,25 +37,31 @@ public final class Stub {
     return Cell.keyAt(cell) - cell + Cell.keyLength(cell) + BODY;
   }
 
-  /** Writes at {@code stub} the stub of a cell, except for the value's {@link #place}. */
-  public static void create(long cell, long stub) {
-    long value = Cell.valueAt(cell);
-    NativeMemory.copy(cell, stub, value - cell);
+  /** Writes at {@code stub} the stub of a cell, whose value has been stored at {@code place}. */
+  public static void create(long cell, long stub, long place) {
+    NativeMemory.copy(cell, stub, Cell.valueAt(cell) - cell);
     Cell.markStub(stub);
-    long body = body(stub);
+    createBody(cell, body(stub), place);
+  }
+
+  /** As {@link #create}, but writes only the body. */
+  public static void createBody(long cell, long body, long place) {
+    long value = Cell.valueAt(cell);
+    NativeMemory.putLong(body, Digest.contentHash(cell, value));
     NativeMemory.putByte(body + FIRST_BYTE, NativeMemory.getByte(value));
-    NativeMemory.putLong(body + HASH, Digest.contentHash(cell, value));
-    verified(body, 0);
+    place(body, place);
   }
 
-  public static void place(long body, int file, long address) {
-    assert (address & ~ADDRESS_MASK) == 0;
-    NativeMemory.putLong(body, (NativeMemory.getLong(body) & ~ADDRESS_MASK) | address);
-    NativeMemory.putInt(body + FILE, file);
+  public static void place(long body, long place) {
+    assert place >>> PLACE_BITS == 0;
+    NativeMemory.putInt(body + PLACE, (int) place);
+    NativeMemory.putByte(body + PLACE_HIGH, (int) (place >>> Integer.SIZE));
   }
 
-  public static long address(long body) {
-    return NativeMemory.getLong(body) & ADDRESS_MASK;
+  /** Where the value is among the files of its keyspace. */
+  public static long place(long body) {
+    return Integer.toUnsignedLong(NativeMemory.getInt(body + PLACE))
+        | ((long) NativeMemory.getByte(body + PLACE_HIGH) << Integer.SIZE);
   }
 
   public static int firstByte(long body) {
@@ -65,19 +70,6 @@ public final class Stub {
 
   /** See {@link Digest#contentHash}. */
   public static long hash(long body) {
-    return NativeMemory.getLong(body + HASH);
-  }
-
-  public static int file(long body) {
-    return NativeMemory.getInt(body + FILE);
-  }
-
-  /** The cycle of the last verification; 0 for none. */
-  public static int verified(long body) {
-    return NativeMemory.getInt(body + VERIFIED);
-  }
-
-  public static void verified(long body, int cycle) {
-    NativeMemory.putInt(body + VERIFIED, cycle);
+    return NativeMemory.getLong(body);
   }
 }

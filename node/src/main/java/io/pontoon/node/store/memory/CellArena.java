@@ -51,11 +51,11 @@ public final class CellArena {
   private long largeHeld;
   private long movedCells;
 
-  /** Null without tiering. It takes cells for values with lengths in the range that follows. */
+  // Null without tiering. They take the cells of values from the lengths that follow.
   private OverflowCells overflow;
-
+  private MappedCells mapped;
   private int overflowingMin;
-  private int overflowingMax;
+  private int mappedMin;
   private long overflowAbove = Long.MAX_VALUE;
 
   /** A cell of at least {@code bytes}; {@link #capacity} tells how many it has. */
@@ -67,22 +67,23 @@ public final class CellArena {
 
   /** As {@link #allocate}, for an entry with a value of this length. The cell may overflow. */
   public long allocate(long bytes, int valueLength) {
-    if (usedBytes() > overflowAbove
-        && valueLength >= overflowingMin
-        && valueLength <= overflowingMax
-        && bytes <= 2L * overflowingMax) {
-      long ref = overflow.allocate(capacityFor(bytes));
-      if (ref != 0) {
-        return ref;
-      }
-    }
-    return allocate(bytes);
+    return usedBytes() + bytes > overflowAbove && valueLength >= overflowingMin && offered == null
+        ? overflow(bytes, valueLength)
+        : allocate(bytes);
   }
 
-  public void overflowInto(OverflowCells cells, int valueLengthMin, int valueLengthMax) {
+  /** Allocates a cell in a file, unless the disk takes none. */
+  public long overflow(long bytes, int valueLength) {
+    long capacity = capacityFor(bytes);
+    long ref = valueLength >= mappedMin ? mapped.allocate(capacity) : overflow.allocate(capacity);
+    return ref != 0 ? ref : allocate(bytes);
+  }
+
+  public void overflowInto(OverflowCells cells, int valueMin, MappedCells longer, int longerMin) {
     overflow = cells;
-    overflowingMin = valueLengthMin;
-    overflowingMax = valueLengthMax;
+    overflowingMin = valueMin;
+    mapped = longer;
+    mappedMin = longerMin;
   }
 
   /** Sets the {@link #usedBytes} above which cells overflow. Those are not counted as used. */
@@ -90,8 +91,13 @@ public final class CellArena {
     overflowAbove = bytes;
   }
 
+  /** Whether the cell is in a file: one of {@link OverflowCells} or of {@link MappedCells}. */
   public static boolean isOverflow(long ref) {
     return (ref & (LARGE | OverflowCells.MARK)) == (LARGE | OverflowCells.MARK);
+  }
+
+  public static boolean isMapped(long ref) {
+    return isOverflow(ref) && (ref & MappedCells.MARK) != 0;
   }
 
   /** Whether the cell is in the tables of large cells. */
@@ -103,6 +109,8 @@ public final class CellArena {
     assert holds(ref);
     if ((ref & LARGE) == 0) {
       slabs.free(ref);
+    } else if (isMapped(ref)) {
+      mapped.free(ref);
     } else if (isOverflow(ref)) {
       overflow.free(ref);
     } else {
@@ -112,16 +120,24 @@ public final class CellArena {
 
   public long address(long ref) {
     if ((ref & LARGE) != 0) {
-      return isOverflow(ref) ? overflow.address(ref) : largeAddress[(int) ref];
+      return isOverflow(ref) ? addressInFile(ref) : largeAddress[(int) ref];
     }
     return slabs.address(ref);
   }
 
   public long capacity(long ref) {
     if ((ref & LARGE) != 0) {
-      return isOverflow(ref) ? overflow.capacity(ref) : largeBytes[(int) ref];
+      return isOverflow(ref) ? capacityInFile(ref) : largeBytes[(int) ref];
     }
     return slabs.capacity(ref);
+  }
+
+  private long addressInFile(long ref) {
+    return isMapped(ref) ? mapped.get(ref).address : overflow.address(ref);
+  }
+
+  private long capacityInFile(long ref) {
+    return isMapped(ref) ? mapped.capacity(ref) : overflow.capacity(ref);
   }
 
   /** What a cell for {@code bytes} would have. */
@@ -152,17 +168,23 @@ public final class CellArena {
 
   /** Whether the cell is a block of its own, which can be lent. */
   public boolean isBlock(long ref) {
-    return isLarge(ref) && largeBytes[(int) ref] > PageRuns.MAX;
+    return isLarge(ref) ? largeBytes[(int) ref] > PageRuns.MAX : isMapped(ref);
   }
 
   /** Lends a block's memory, which the caller must release. See {@link #isLent}. */
   public NativeBytes.Block lend(long ref) {
     assert isBlock(ref);
+    if (isMapped(ref)) {
+      return mapped.get(ref).retain();
+    }
     return lent.computeIfAbsent((int) ref, id -> new NativeBytes.Block(largeAddress[id])).retain();
   }
 
   /** Whether the cell's value must not change. The cell may be freed all the same. */
   public boolean isLent(long ref) {
+    if (isMapped(ref)) {
+      return mapped.get(ref).isShared();
+    }
     NativeBytes.Block block = !isLarge(ref) || lent.isEmpty() ? null : lent.get((int) ref);
     return block != null && block.isShared();
   }
@@ -271,6 +293,7 @@ public final class CellArena {
     slabs.clear();
     if (overflow != null) {
       overflow.clear();
+      mapped.clear();
     }
     for (int id = 1; id < largeCount; id++) {
       if (largeBytes[id] > PageRuns.MAX) {
@@ -304,7 +327,7 @@ public final class CellArena {
    */
   public boolean holds(long ref) {
     if (isOverflow(ref)) {
-      return overflow.capacity(ref) > 0;
+      return capacityInFile(ref) > 0;
     }
     if ((ref & LARGE) != 0) {
       return (int) ref > 0 && (int) ref < largeCount && largeBytes[(int) ref] > 0;

@@ -21,12 +21,12 @@ public final class NativeBytes {
    */
   public static final int HEAD = 4 << 10;
 
-  /** A block allocated by the C library, and its reference count. */
-  public static final class Block {
+  /** A block and its reference count. It is from the C library, unless a subclass maps a file. */
+  public static class Block {
     public final long address;
     private int users = 1;
 
-    Block(long address) {
+    protected Block(long address) {
       this.address = address;
     }
 
@@ -41,8 +41,15 @@ public final class NativeBytes {
 
     void release() {
       if (--users == 0) {
-        NativeMemory.free(address);
+        free();
       }
+    }
+
+    /** Called before a range is read. */
+    protected void load(long at, int count) {}
+
+    protected void free() {
+      NativeMemory.free(address);
     }
   }
 
@@ -92,7 +99,9 @@ public final class NativeBytes {
     if (block.users == 0) {
       throw new IllegalStateException("the bytes have been freed");
     }
-    return address + Objects.checkFromIndexSize(at, count, length);
+    long first = address + Objects.checkFromIndexSize(at, count, length);
+    block.load(first, count);
+    return first;
   }
 
   /** Adds a reference, which the caller must {@link #release}. */

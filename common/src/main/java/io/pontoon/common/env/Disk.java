@@ -31,7 +31,8 @@ public interface Disk extends Closeable {
 
   /**
    * Like {@link #delete}, but frees a large file in steps. A file system that discards freed blocks
-   * otherwise stalls all reads and syncs of the disk, for most of a second per gigabyte.
+   * otherwise stalls all reads and syncs of the disk, for most of a second per gigabyte. A file
+   * that another program has open, such as a backup tool, keeps its content.
    *
    * @param isOpen is asked once the name is gone; a file that is still open keeps its content
    */

@@ -92,20 +92,25 @@ final class FileDisk implements Disk {
 
   @Override
   public void deleteGradually(String name, BooleanSupplier isOpen) throws IOException {
+    deleteInSteps(name, isOpen);
+  }
+
+  /** Returns the number of steps in which the file was shortened. */
+  int deleteInSteps(String name, BooleanSupplier isOpen) throws IOException {
     Path path = resolve(name);
     if (!isLargeWithOneName(path)) {
       delete(name);
-      return;
+      return 0;
     }
-    try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-      delete(name);
-      if (!isOpen.getAsBoolean()) {
-        syncDirectory(); // A crash must not leave a shortened file under the name.
-        for (long size = file.size() - FREED_BYTES; size > 0; size -= FREED_BYTES) {
-          file.truncate(size);
-        }
-      }
-    }
+    return FileSpace.freeInSteps(
+        path,
+        Files.size(path),
+        FREED_BYTES,
+        () -> {
+          delete(name);
+          syncDirectory(); // A crash must not leave a shortened file under the name.
+          return !isOpen.getAsBoolean();
+        });
   }
 
   /** Truncating a file with a hard link, or through a symbolic one, would destroy a user's copy. */

@@ -9,11 +9,21 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/** The system calls for files that Java lacks: reserving disk space, and advice on a mapping. */
+/**
+ * The system calls for files that Java lacks: reserving and freeing disk space, and advice on a
+ * mapping.
+ */
 final class FileSpace {
   private static final int WRITE_ONLY = 1;
   private static final int NO_SPACE = 28;
   private static final int QUOTA_EXCEEDED = 122;
+
+  // The commands and arguments of fcntl.
+  private static final int F_SETSIG = 10;
+  private static final int F_SETLEASE = 1024;
+  private static final int F_WRLCK = 1;
+  private static final int F_UNLCK = 2;
+  private static final int SIGURG = 23;
 
   private static final MethodHandle OPEN =
       bind(
@@ -30,6 +40,19 @@ final class FileSpace {
               ValueLayout.JAVA_LONG));
   private static final MethodHandle CLOSE =
       bind("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+  private static final MethodHandle CONTROL =
+      bind(
+          "fcntl",
+          FunctionDescriptor.of(
+              ValueLayout.JAVA_INT,
+              ValueLayout.JAVA_INT,
+              ValueLayout.JAVA_INT,
+              ValueLayout.JAVA_INT),
+          Linker.Option.firstVariadicArg(2));
+  private static final MethodHandle TRUNCATE =
+      bind(
+          "ftruncate",
+          FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG));
   private static final MethodHandle ADVISE =
       bind(
           "madvise",
@@ -91,6 +114,52 @@ final class FileSpace {
       throw new Disk.NoSpaceException(path.toString());
     }
     return error == 0;
+  }
+
+  /** Removes the name of a file, and returns whether the file may then be shortened. */
+  interface Unlink {
+    boolean run() throws IOException;
+  }
+
+  /**
+   * Runs {@code unlink}, and then shortens the file step by step unless any process has it open or
+   * mapped. Returns the number of steps, which is 0 where the system cannot tell who has it open.
+   */
+  static int freeInSteps(Path path, long size, long step, Unlink unlink) throws IOException {
+    if (OPEN == null || CONTROL == null || TRUNCATE == null || CLOSE == null) {
+      unlink.run();
+      return 0;
+    }
+    int steps = 0;
+    try (Arena arena = Arena.ofConfined()) {
+      int file = (int) OPEN.invokeExact(arena.allocateFrom(path.toString()), WRITE_ONLY);
+      try {
+        if (unlink.run() && file >= 0 && isOnlyDescriptor(file)) {
+          for (long left = size - step;
+              left > 0 && (int) TRUNCATE.invokeExact(file, left) == 0;
+              left -= step) {
+            steps++;
+          }
+        }
+      } finally {
+        int ignored = file < 0 ? 0 : (int) CLOSE.invokeExact(file);
+      }
+    } catch (IOException | RuntimeException ofUnlink) {
+      throw ofUnlink;
+    } catch (Throwable broken) {
+      throw asError(broken);
+    }
+    return steps;
+  }
+
+  /**
+   * Linux grants a write lease only to the sole user of a file. A broken lease raises SIGIO, which
+   * would end the process, so a signal that is ignored by default takes its place.
+   */
+  private static boolean isOnlyDescriptor(int file) throws Throwable {
+    return (int) CONTROL.invokeExact(file, F_SETSIG, SIGURG) == 0
+        && (int) CONTROL.invokeExact(file, F_SETLEASE, F_WRLCK) == 0
+        && (int) CONTROL.invokeExact(file, F_SETLEASE, F_UNLCK) == 0;
   }
 
   /** Null on systems other than Linux, where numbers and names mean other things. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.sim.SimDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What both disks promise alike, and the lock. */
@@ -36,8 +38,10 @@ class FileDiskTest {
   @Test
   void aGradualDeletionShortensOnlyAFileThatNobodyElseHas() throws IOException {
     int size = 5 << 20;
-    try (Disk disk = Disk.lock(directory)) {
-      assertTrue(sizeAfterGradualDeletion(disk, size, false) < size / 2);
+    try (FileDisk disk = FileDisk.lock(directory)) {
+      Files.write(directory.resolve("unused"), new byte[size]);
+      assertEquals(OS.LINUX.isCurrentOs() ? 2 : 0, disk.deleteInSteps("unused", () -> false));
+      assertEquals(size, sizeAfterGradualDeletion(disk, size, false));
       assertEquals(size, sizeAfterGradualDeletion(disk, size, true));
 
       Path copy = Files.write(directory.resolve("copy"), new byte[size]);
@@ -48,6 +52,21 @@ class FileDiskTest {
       disk.deleteGradually("missing", () -> false);
       assertEquals(size, Files.size(copy));
       assertEquals(List.of("copy"), disk.list());
+    }
+  }
+
+  @Test
+  void anotherProgramReadsAGraduallyDeletedFileToItsEnd() throws IOException {
+    int size = 9 << 20;
+    try (Disk disk = Disk.lock(directory)) {
+      Path file = Files.write(directory.resolve("snapshot"), new byte[size]);
+      Process reader = new ProcessBuilder("cat", file.toString()).start();
+      try (InputStream copied = reader.getInputStream()) {
+        assertEquals(0, copied.read(), "the file is open, and the pipe holds the reader back");
+        disk.deleteGradually("snapshot", () -> false);
+        assertFalse(disk.exists("snapshot"));
+        assertEquals(size - 1, copied.readAllBytes().length);
+      }
     }
   }
 

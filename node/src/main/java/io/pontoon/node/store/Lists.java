@@ -573,11 +573,17 @@ public final class Lists {
         addToCell(rest, -removed);
       }
     } else {
+      ListSearch search = new ListSearch(keyspace, bytes, offset, count);
       for (long at = fromEnd ? size - 1 : 0; removed < most && at >= 0 && at < size - removed; ) {
         descend(rest, at);
         long first = at - within;
         long elements = pageElements;
-        long here = filter(page, 0, elements, bytes, offset, count, most - removed, fromEnd);
+        long here = 0;
+        if (search.skips(rest, page, elements)) {
+          keyspace.effort().spend(elements * STEPS_OF_COMPARISON);
+        } else {
+          here = filter(page, 0, elements, bytes, offset, count, most - removed, fromEnd);
+        }
         require(removed + here <= size, "its count of elements is wrong");
         if (here > 0) {
           int length = keyspace.valueLength(page);
@@ -700,6 +706,42 @@ public final class Lists {
       return keyspace.writer().splice(nodes[0], 0, ROOT + ENTRY, cell, 0, cell.length);
     }
     return root;
+  }
+
+  /**
+   * Looks for an element from {@code index} on, towards the tail or the head. Returns the number of
+   * elements before the first match; without a match, the complement of the number of all passed.
+   */
+  public long distanceTo(long list, long index, boolean back, ListSearch search) {
+    long[] passed = {0};
+    ElementVisitor visitor =
+        _ -> {
+          boolean differs = !search.matches(elementAt, elementLength);
+          passed[0] += differs ? 1 : 0;
+          return differs;
+        };
+    long size = size(list);
+    boolean more = true;
+    if (!isPaged(list)) {
+      more =
+          back
+              ? visitBack(list, HEAD, index, size, visitor)
+              : visit(list, HEAD, index, size, visitor);
+    }
+    for (long at = index; isPaged(list) && more && (back ? at >= 0 : at < size); ) {
+      descend(list, at);
+      long left = back ? within + 1 : pageElements - within;
+      if (search.skips(list, page, pageElements)) {
+        passed[0] += left;
+      } else {
+        more =
+            back
+                ? visitBack(page, 0, within, pageElements, visitor)
+                : visit(page, 0, within, pageElements, visitor);
+      }
+      at += back ? -left : left;
+    }
+    return more ? ~passed[0] : passed[0];
   }
 
   /** Shows elements from {@code index} on, or as many as the visitor wants. */

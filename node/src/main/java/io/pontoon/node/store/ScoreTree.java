@@ -2,6 +2,9 @@ package io.pontoon.node.store;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.cold.ColdBatch;
+import io.pontoon.node.store.cold.PageWalk;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.MemberScores.Member;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
@@ -50,6 +53,9 @@ final class ScoreTree {
   /** Enough for more members than memory holds. */
   static final int HEIGHT_MAX = 24;
 
+  /** A visit that has read so many pages will probably read more. */
+  private static final int PREFETCHED_AFTER = 4;
+
   private static final String MALFORMED = "a node is malformed";
   private static final String WRONG_COUNT = "a count in its tree is wrong";
 
@@ -70,6 +76,9 @@ final class ScoreTree {
   private long pageMembers;
   private boolean isFirst;
   private boolean isLast;
+
+  /** The node whose pages were prefetched last. */
+  private long prefetchedNode;
 
   /** Members before the page. */
   private long before;
@@ -693,8 +702,10 @@ final class ScoreTree {
   /** Reads members one by one from a rank on, until there are no more or the visitor says so. */
   void visit(long set, long rank, long size, BooleanSupplier visitor) {
     boolean more = true;
+    int visited = 0;
     for (long at = rank; at < size && more; ) {
       descend(set, at);
+      prefetchSiblings(visited++, false);
       long left = pageMembers - within;
       require(left > 0, WRONG_COUNT);
       at += left;
@@ -709,11 +720,43 @@ final class ScoreTree {
     }
   }
 
+  /**
+   * Prefetches the cold pages that a long visit will reach next under the current node. Page
+   * numbers follow the order of splits, so only the tree knows them.
+   */
+  private void prefetchSiblings(int visited, boolean back) {
+    Tiering tiering = keyspace.tiering();
+    if (tiering == null || visited < PREFETCHED_AFTER || height == 0) {
+      return;
+    }
+    long node = nodes[height - 1];
+    if (node == prefetchedNode && visited > PREFETCHED_AFTER) {
+      return;
+    }
+    prefetchedNode = node;
+    ColdBatch batch = new ColdBatch(tiering.values());
+    long value = keyspace.valueAddress(node);
+    long current = value + places[height - 1];
+    long end = back ? current : endOf(node);
+    try {
+      for (long at = back ? value + entries(height - 1) : current;
+          at < end && batch.bytes() < PageWalk.WINDOW_BYTES_MAX;
+          at += entryLength(at, endOf(node))) {
+        tiering.prefetch().addIfCold(batch, slot, id, 2 * NativeMemory.getInt(at) + 1);
+      }
+    } catch (DamagedValueException malformed) {
+      return; // The visit itself must find the damage, as it does on a replica without tiering.
+    }
+    batch.prefetch();
+  }
+
   /** Reads members one by one from a rank on towards the first. */
   void visitBack(long set, long rank, BooleanSupplier visitor) {
     boolean more = true;
+    int visited = 0;
     for (long at = rank; at >= 0 && more; ) {
       descend(set, at);
+      prefetchSiblings(visited++, true);
       at -= within + 1;
       more = members.visitBack(keyspace.valueAddress(page), endOf(page), (int) within, visitor);
     }

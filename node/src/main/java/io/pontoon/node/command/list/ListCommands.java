@@ -267,7 +267,8 @@ public final class ListCommands {
     if (list == WRONG_TYPE) {
       return;
     }
-    long found = list == ABSENT ? -1 : ListPositions.next(x, list, 2, 0, false);
+    long found =
+        list == ABSENT ? -1 : ListPositions.next(x, list, ListPositions.search(x, 2), 0, false);
     if (found < 0) {
       x.reply.integer(list == ABSENT ? 0 : -1);
       return;

@@ -7,36 +7,26 @@ import static io.pontoon.node.store.index.ValueType.LIST;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.ListSearch;
 import io.pontoon.node.store.Lists;
-import io.pontoon.node.store.Lists.ElementVisitor;
 
 /** Where elements stand in lists: LPOS, and what LREM and LINSERT look for. */
 final class ListPositions {
   private ListPositions() {}
 
+  /** Begins a search for the element in argument {@code wanted}. */
+  static ListSearch search(Execution x, int wanted) {
+    return new ListSearch(x.keyspace, x.args.array(), x.args.offset(wanted), x.args.length(wanted));
+  }
+
   /**
-   * The index of the next element that equals argument {@code wanted}, from {@code from} on to the
-   * end or to the beginning; -1 when there is none.
+   * The index of the next matching element, from {@code from} on to the end or to the beginning; -1
+   * when there is none.
    */
-  static long next(Execution x, long list, int wanted, long from, boolean back) {
-    long[] found = {-1, from};
-    Args args = x.args;
-    ElementVisitor looking =
-        element -> {
-          if (element.is(args.array(), args.offset(wanted), args.length(wanted))) {
-            found[0] = found[1];
-            return false;
-          }
-          found[1] += back ? -1 : 1;
-          return true;
-        };
-    if (back) {
-      x.keyspace.lists().visitBack(list, from, looking);
-    } else {
-      x.keyspace.lists().visit(list, from, looking);
-    }
-    x.spend(Math.abs(found[1] - from) * Lists.STEPS_OF_COMPARISON);
-    return found[0];
+  static long next(Execution x, long list, ListSearch search, long from, boolean back) {
+    long distance = x.keyspace.lists().distanceTo(list, from, back, search);
+    x.spend((distance < 0 ? ~distance : distance) * Lists.STEPS_OF_COMPARISON);
+    return distance < 0 ? -1 : back ? from - distance : from + distance;
   }
 
   /** LPOS key element [RANK rank] [COUNT matches] [MAXLEN len]. */
@@ -100,8 +90,9 @@ final class ListPositions {
     long at = back ? size - 1 : 0;
     long end = back ? Math.max(-1, size - 1 - most) : Math.min(size, most);
     long skipped = Math.abs(rank) - 1;
+    ListSearch search = search(x, 1);
     for (long taken = 0; at != end && at >= 0 && at < size && taken < wanted; ) {
-      long found = next(x, list, 1, at, back);
+      long found = next(x, list, search, at, back);
       if (found < 0 || (back ? found <= end : found >= end)) {
         break;
       }

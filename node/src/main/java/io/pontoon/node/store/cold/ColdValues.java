@@ -1,15 +1,15 @@
 package io.pontoon.node.store.cold;
 
-import io.pontoon.node.store.index.ValueType;
-import io.pontoon.node.store.memory.NativeBytes;
-import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.Stub;
+import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.ColdFiles;
 import io.pontoon.node.store.memory.ColdReadError;
+import io.pontoon.node.store.memory.MappedCells;
+import io.pontoon.node.store.memory.NativeBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -54,6 +54,7 @@ public final class ColdValues {
   private @Nullable ColdFile open;
   private @Nullable ReadAhead readAhead;
   private LongConsumer loadListener = _ -> {};
+  private int cycle;
   private long entries;
   private long stubs;
   private long coldBytes;
@@ -138,7 +139,7 @@ public final class ColdValues {
     fileOf(stub).heldStubs += sign;
   }
 
-  private ColdFile fileOf(long stub) {
+  ColdFile fileOf(long stub) {
     return places.file(Stub.place(Stub.body(stub)));
   }
 
@@ -221,6 +222,30 @@ public final class ColdValues {
   /** Makes the next {@link #load} of each value verify it again, since the cache may drop it. */
   public void nextCycle() {
     verified.nextCycle();
+    cycle++;
+  }
+
+  /** A number that changes with each {@link #nextCycle}, and so with each batch of commands. */
+  public int cycle() {
+    return cycle;
+  }
+
+  /** The address of a stub's value, which may be read only after a load. */
+  long address(long stub) {
+    return places.address(Stub.place(Stub.body(stub)));
+  }
+
+  /** As {@link #load(long)}, for a value in a range of its file that has just been loaded. */
+  long verifyLoaded(long stub) {
+    if (isLong(Cell.valueLength(stub))) {
+      return load(stub);
+    }
+    effort.report(Cell.valueLength(stub));
+    long address = address(stub);
+    if (Digest.contentHash(stub, address) != Stub.hash(Stub.body(stub))) {
+      throw fileOf(stub).port.damaged(address);
+    }
+    return address;
   }
 
   /** Starts reading a stub's value, without waiting for it. Of a long one little may be needed. */

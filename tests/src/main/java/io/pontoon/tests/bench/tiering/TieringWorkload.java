@@ -38,6 +38,7 @@ public final class TieringWorkload {
           These take longer, and run only if they are named:
             gain      the items of each shape that a node with --gain-memory accepts, against one without
                       tiering; --shape keeps the shapes whose name has this text
+            walks     the longest wait of another client during LREM and other walks of cold collections
             memory    anonymous memory during --minutes of changing value sizes, written at --rate MB/s
             linear    load time, restart time and disk space at each of --sizes, with --large-memory
             headline  three nodes with --large-memory take --backlog of jobs in six queues, and lose a leader
@@ -67,6 +68,7 @@ public final class TieringWorkload {
     rows.put("off", RateRows::off);
     rows.put("latency", SnapshotLatency::measure);
     rows.put("gain", Gains::measure);
+    rows.put("walks", LongWalks::measure);
     rows.put("memory", ValueChurn::measure);
     rows.put("linear", LoadRows::linear);
     rows.put("headline", Backlog::headline);

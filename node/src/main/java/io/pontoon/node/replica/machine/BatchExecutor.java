@@ -473,6 +473,7 @@ final class BatchExecutor {
       stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
+    prefetch.end();
     endLarge();
   }
 
@@ -513,6 +514,7 @@ final class BatchExecutor {
         wakeIfChanged();
       }
     }
+    prefetch.end();
     endLarge();
   }
 
@@ -573,10 +575,7 @@ final class BatchExecutor {
 
   /** See {@link StateMachine#expectReads}. */
   void expectReads(EncodedCommands reads) {
-    if (prefetch.hasColdValues()) {
-      prefetch.fromDisk(reads, reads.from(), execution.args());
-      execution.forgetArguments();
-    }
+    prefetch.expect(reads);
   }
 
   private void wakeBlocked() {

@@ -11,8 +11,13 @@ import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Tiering;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Prefetches the keys of a batch's next commands into the CPU cache, and from the disk. */
+/**
+ * Prefetches the keys of a batch's next commands into the CPU cache, and from the disk. Finding the
+ * cold values takes a second lookup of each key, so it begins only when a command has needed one.
+ * Commands on hot keys therefore cost no more than without tiering.
+ */
 @NullMarked
 final class BatchPrefetch {
   /** The fewest commands for which prefetching into the CPU cache is worthwhile. */
@@ -23,31 +28,82 @@ final class BatchPrefetch {
   /** The most keys of one command whose cold values are prefetched. */
   private static final int COLD_KEYS_MAX = 256;
 
+  /** For so many reads after a cold value was needed, reads are prefetched on their arrival. */
+  private static final int EXPECTED_READS = 1024;
+
   private final CommandTable table;
   private final Keyspace keyspace;
   private final KeyCursor keys = new KeyCursor();
+  private final Runnable onLoad = this::loading;
+
+  /** The running command still needs the executor's arguments when it loads a value. */
+  private final Args coldArgs = new Args();
+
+  /** The batch that is being executed, if the keyspace has cold values. */
+  private @Nullable EncodedCommands running;
+
+  /** The offset of its next commands, unless their cold values have been prefetched; else -1. */
+  private int uncovered;
+
+  private int expectedReads;
+
+  /** The waiting batches of reads that were not prefetched on their arrival. */
+  private int skippedBatches;
 
   BatchPrefetch(CommandTable table, Keyspace keyspace) {
     this.table = table;
     this.keyspace = keyspace;
   }
 
+  /** Called when plain reads arrive, so that the disk reads of a cycle's batches overlap. */
+  void expect(EncodedCommands reads) {
+    if (expectedReads > 0 && hasColdValues()) {
+      expectedReads -= reads.count();
+      fromDisk(reads, reads.from());
+    } else {
+      skippedBatches = Math.min(skippedBatches + 1, EXPECTED_READS);
+    }
+  }
+
   /**
    * Covers up to {@link KeyPrefetch#KEYS_MAX} commands, from the one at position {@code place} and
    * offset {@code from}. It overwrites {@code args}.
    *
-   * @param isExpected whether {@link #fromDisk} has covered the first commands on their arrival
+   * @param isExpected whether the batch was shown to {@link #expect}
    */
   void run(EncodedCommands batch, int from, int place, boolean isExpected, Args args) {
     if (batch.count() - place >= COMMANDS_MIN) {
       intoCache(batch, from, args);
     }
-    if (hasColdValues() && (place > 0 || !isExpected)) {
-      fromDisk(batch, from, args);
+    boolean isCovered = isExpected && place == 0;
+    if (isCovered && skippedBatches > 0) {
+      skippedBatches--;
+      isCovered = false;
+    }
+    if (hasColdValues()) {
+      running = batch;
+      uncovered = isCovered ? -1 : from;
+      keyspace.tiering().prefetch().onLoad(onLoad);
     }
   }
 
-  boolean hasColdValues() {
+  /** Called after the last command of a batch. */
+  void end() {
+    running = null;
+  }
+
+  private void loading() {
+    if (running == null) {
+      return;
+    }
+    expectedReads = EXPECTED_READS;
+    if (uncovered >= 0) {
+      fromDisk(running, uncovered);
+      uncovered = -1;
+    }
+  }
+
+  private boolean hasColdValues() {
     Tiering tiering = keyspace.tiering();
     return tiering != null && tiering.values().stubs() > 0;
   }
@@ -65,8 +121,8 @@ final class BatchPrefetch {
     keyspace.prefetch().load();
   }
 
-  /** Call it only if the keyspace {@link #hasColdValues}. */
-  void fromDisk(EncodedCommands batch, int from, Args args) {
+  private void fromDisk(EncodedCommands batch, int from) {
+    Args args = coldArgs;
     ColdPrefetch values = keyspace.tiering().prefetch();
     byte[] bytes = batch.bytes();
     int at = from;
@@ -80,6 +136,7 @@ final class BatchPrefetch {
         }
       }
     }
+    args.forget();
   }
 
   /** Generic commands and most writes of strings need only the stub. */

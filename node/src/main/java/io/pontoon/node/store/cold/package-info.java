@@ -20,14 +20,16 @@
  *   <li>When a batch of reads arrives, {@code ReadQueue} shows it to the state machine. {@code
  *       BatchPrefetch} picks the keys whose values the commands need, and {@code ColdPrefetch}
  *       looks them up. For each stub, {@link ColdValues#prefetch} starts a disk read without
- *       waiting, so the reads of all batches of a lane's cycle overlap.
+ *       waiting, so the reads of all batches of a lane's cycle overlap. While recent reads have
+ *       needed no cold value, this is put off until a command of the batch loads one.
  *   <li>When Raft grants the reads, {@code BatchExecutor.read} executes them. A command, such as
  *       {@code GET} in {@code StringCommands}, asks {@code Keyspace} for the value as usual.
  *   <li>{@code EntryWriter.valueAt} is the one place that tells a stub from a hot cell. For a stub
  *       it calls {@link ColdValues#load}, which waits until the bytes are in the page cache, checks
  *       their hash, and returns their address. Further loads in the same batch skip both steps.
  *   <li>Each load also predicts the next ones. {@link ReadAhead} detects a walk in file order, such
- *       as a snapshot's, and {@code ColdPrefetch} a walk over the pages of one large value.
+ *       as a snapshot's, and {@code ColdPrefetch} a walk over the pages of one large value. A
+ *       {@link ColdBatch} reads those pages in the order of the files.
  * </ol>
  *
  * <p>The other parts of tiering are in three packages. {@code node.store} has the stubs' owner

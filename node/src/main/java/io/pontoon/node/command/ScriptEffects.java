@@ -30,6 +30,9 @@ public final class ScriptEffects {
   private static final int TOTALS = 4 * Long.BYTES;
   private static final int NONE = -1;
 
+  /** The work of starting a script, which its budget does not count. */
+  private static final int STEPS_OF_START = 1_000;
+
   /**
    * The amounts of work that a script has counted. They are recorded because they affect the limits
    * of later commands in the same log entry.
@@ -61,6 +64,7 @@ public final class ScriptEffects {
   private int ordinal;
 
   private int replayed;
+  private long skippedSteps;
 
   /** Starts recording the effects of the scripts in the next log entry. */
   public void record() {
@@ -93,6 +97,13 @@ public final class ScriptEffects {
     return count;
   }
 
+  /** Returns the steps of the scripts that were replaced by their effects since the last call. */
+  public long takeSkippedSteps() {
+    long steps = skippedSteps;
+    skippedSteps = 0;
+    return steps;
+  }
+
   public int grownBytes() {
     return recorded.grownBytes();
   }
@@ -114,8 +125,10 @@ public final class ScriptEffects {
         && in.hasRemaining()
         && in.getInt(in.position()) == ordinal
         && in.getLong(in.position() + Integer.BYTES) == seed) {
+      Script script = read(in);
       replayed++;
-      return read(in);
+      skippedSteps += STEPS_OF_START + script.totals.spent;
+      return script;
     }
     if (isRecording && recorded.length() < BYTES_MAX) {
       start = recorded.length();

@@ -679,9 +679,9 @@ public final class Replica {
                 entry.index(),
                 entry.payload(),
                 proposals.applied(entry, now, host.meters().commit()));
-        effects.after(entry);
+        long skippedSteps = effects.after(entry);
         checksums.applied(entry.index(), asksChecksum);
-        snapshots.logged(entry.payload().length, began);
+        snapshots.logged(entry.payload().length, began, skippedSteps);
       }
     }
     tail.applied(entry);

@@ -82,16 +82,20 @@ final class ReplicaEffects {
     }
   }
 
-  /** Called after an entry has been applied. */
-  void after(Entry entry) {
+  /** Called after an entry has been applied. Returns the steps of Lua that effects have saved. */
+  long after(Entry entry) {
     if (!(replica.machine() instanceof KeyspaceStateMachine machine)) {
-      return;
+      return 0;
     }
     host.meters().scriptEffects().add(machine.effects().takeReplayed());
     byte[] recorded = machine.effects().endEntry();
-    if (recorded == null) {
-      return;
+    if (recorded != null) {
+      send(entry, recorded);
     }
+    return machine.effects().takeSkippedSteps();
+  }
+
+  private void send(Entry entry, byte[] recorded) {
     for (GroupInfo.ReplicaInfo other : replica.info().replicas()) {
       if (other.id() != replica.replica() && replica.isCaughtUp(other.id(), LAG_ENTRIES_MAX)) {
         host.send(replica, new EntryEffects(other.id(), entry.term(), entry.index(), recorded));

@@ -103,9 +103,13 @@ public final class ReplicaSnapshots {
     return cost.needsThreadTime() ? host.threadNanos() : host.monotonicNanos();
   }
 
-  /** An entry of so many bytes was applied since {@link #applyClock} showed {@code began}. */
-  void logged(int bytes, long began) {
-    cost.applied(bytes, applyClock() - began);
+  /**
+   * An entry of so many bytes was applied since {@link #applyClock} showed {@code began}.
+   *
+   * @param skippedSteps the steps of scripts that this replica has not run, but a restart would
+   */
+  void logged(int bytes, long began, long skippedSteps) {
+    cost.applied(bytes, applyClock() - began, skippedSteps);
     retention.logged(bytes);
     if (postponed && replica.machine().maySnapshot()) {
       tick(); // by the next tick it may be too late again

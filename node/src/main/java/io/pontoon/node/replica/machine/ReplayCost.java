@@ -51,6 +51,15 @@ public final class ReplayCost {
    */
   private static final long SNAPSHOT_FACTOR = 8;
 
+  /**
+   * How many times its share a replica may spend at the usual speed. Scripts with long arguments
+   * run at about that speed, and by size alone each group could collect seconds of them.
+   */
+  private static final long USUAL_FACTOR = 4;
+
+  /** The time of one step of a script. */
+  private static final long NANOS_PER_STEP = 8;
+
   private static final long SNAPSHOT_NANOS_PER_KEY = 300;
   private static final long SNAPSHOT_NANOS_PER_COLD_BYTE = 4;
 
@@ -76,6 +85,9 @@ public final class ReplayCost {
   private long bytes;
   private long nanos;
 
+  /** The part of long entries' apply time that their size explains, which {@link #nanos} omits. */
+  private long usualNanos;
+
   /**
    * {@code afterBytes} is the minimum log size between two snapshots that are triggered by size.
    */
@@ -92,9 +104,18 @@ public final class ReplayCost {
     return nanos > 0;
   }
 
-  public void applied(int entryBytes, long entryNanos) {
-    long excess = entryNanos - USUAL_NANOS_PER_ENTRY - entryBytes * USUAL_NANOS_PER_BYTE;
+  /**
+   * Adds an applied entry.
+   *
+   * @param skippedSteps the steps of its scripts that a follower has replaced by their effects. The
+   *     log has no effects, so a replay runs those scripts.
+   */
+  public void applied(int entryBytes, long entryNanos, long skippedSteps) {
+    long replayNanos = entryNanos + skippedSteps * NANOS_PER_STEP - USUAL_NANOS_PER_ENTRY;
+    long usual = entryBytes * USUAL_NANOS_PER_BYTE;
+    long excess = replayNanos - usual;
     bytes += entryBytes;
+    usualNanos += Math.clamp(replayNanos - USUAL_NANOS_PER_ENTRY, 0, usual);
     nanos =
         needsThreadTime()
             ? nanos + excess
@@ -104,6 +125,7 @@ public final class ReplayCost {
   public void reset() {
     bytes = 0;
     nanos = 0;
+    usualNanos = 0;
   }
 
   public long bytes() {
@@ -120,8 +142,10 @@ public final class ReplayCost {
 
   public boolean isSlow(State state, int replicasOfLane) {
     long share = LANE_NANOS / Math.max(1, replicasOfLane);
-    return nanos > Math.clamp(share, REPLICA_NANOS_MIN, REPLICA_NANOS_MAX)
-        && nanos > SNAPSHOT_FACTOR * state.snapshotNanos();
+    long allowed = Math.clamp(share, REPLICA_NANOS_MIN, REPLICA_NANOS_MAX);
+    long worthwhile = SNAPSHOT_FACTOR * state.snapshotNanos();
+    return nanos > Math.max(allowed, worthwhile)
+        || usualNanos > Math.max(USUAL_FACTOR * allowed, worthwhile);
   }
 
   /** The cost of sending this log to a follower, relative to that of sending a snapshot. */

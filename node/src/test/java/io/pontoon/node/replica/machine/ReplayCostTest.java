@@ -14,7 +14,7 @@ final class ReplayCostTest {
 
   private void apply(int entries, int bytes, long nanos) {
     for (int i = 0; i < entries; i++) {
-      cost.applied(bytes, nanos);
+      cost.applied(bytes, nanos, 0);
     }
   }
 
@@ -27,6 +27,25 @@ final class ReplayCostTest {
     assertFalse(cost.isLong(SMALL));
     cost.reset();
     assertFalse(cost.isSlow(SMALL, 7));
+  }
+
+  @Test
+  void scriptsThatAFollowerHasSkippedCountAsIfItHadRunThem() {
+    for (int i = 0; i < 300; i++) {
+      cost.applied(100, 2_000, 200_000);
+    }
+    assertTrue(cost.isSlow(SMALL, 7));
+  }
+
+  @Test
+  void scriptsAtTheUsualSpeedMakeASnapshotDueLongBeforeTheirSizeDoes() {
+    apply(1_000, 10_000, 700_000);
+    assertFalse(cost.isSlow(SMALL, 7));
+    apply(1_000, 10_000, 700_000);
+    assertTrue(cost.isSlow(SMALL, 7));
+    assertFalse(cost.isSlow(LARGE, 7));
+    assertFalse(cost.isLong(SMALL));
+    assertFalse(cost.needsThreadTime());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.pontoon.node.store;
 
 import io.pontoon.node.store.index.DatabaseMap;
+import io.pontoon.node.store.memory.ColdFiles;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +16,10 @@ public final class Journals {
 
   private final Keyspace keyspace;
   private @Nullable Listener listener;
-  private final UndoJournal journal = new UndoJournal(false);
+  private final UndoJournal journal = new UndoJournal(false, this::overflow);
 
   /** The journal for changes that stay undoable over several log entries; see {@link #resume}. */
-  private final UndoJournal openJournal = new UndoJournal(true);
+  private final UndoJournal openJournal = new UndoJournal(true, this::overflow);
 
   private boolean isUndoable;
   private boolean isUndoing;
@@ -28,6 +29,11 @@ public final class Journals {
 
   Journals(Keyspace keyspace) {
     this.keyspace = keyspace;
+  }
+
+  private ColdFiles.@Nullable File overflow(long bytes, long residentBytes) {
+    Tiering tiering = keyspace.tiering();
+    return tiering == null ? null : tiering.journalFile(bytes, residentBytes);
   }
 
   /**
@@ -104,6 +110,11 @@ public final class Journals {
   /** The size of what {@link #endSuspended} will free, which is the same on all replicas. */
   public long suspendedBytes() {
     return openJournal.bytes();
+  }
+
+  /** The memory that the journals take on this replica. */
+  public long residentBytes() {
+    return journal.residentBytes() + openJournal.residentBytes();
   }
 
   /** Keeps or undoes all changes that were made after a {@link #resume}. */

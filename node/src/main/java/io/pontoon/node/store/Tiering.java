@@ -1,14 +1,16 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.cold.TierUsage;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.ColdFiles;
+import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.memory.OverflowCells;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one keyspace within its node's memory budget: reports its usage to the {@link ColdTier},
@@ -75,6 +77,11 @@ public final class Tiering {
   /** How much more memory the keyspace would take without files. */
   long savedBytes() {
     return values.savedBytes() + mapped.bytes();
+  }
+
+  /** See {@link JournalLog.Overflow}. A journal may take as much memory as one command. */
+  ColdFiles.@Nullable File journalFile(long bytes, long residentBytes) {
+    return residentBytes + bytes > tier.allowance() ? values.createOverflow(bytes) : null;
   }
 
   /** See {@link Keyspace#relieve}. */

@@ -23,7 +23,6 @@ final class UndoJournal {
   /** A string up to this length is copied as a whole. */
   private static final int COPIED_BYTES_MAX = 512;
 
-  private static final int KEPT_BYTES = 64 << 10;
   private static final int TABLE_LENGTH = 64;
 
   // Kinds of records.
@@ -42,7 +41,7 @@ final class UndoJournal {
   /** The body of a stub follows its key. No file is deleted while a journal has records. */
   private static final int STUB = 4;
 
-  // Fields of a record. Records begin at multiples of eight, and never at 0.
+  // Fields of a record. Records begin at multiples of eight.
   private static final int PREVIOUS = 0;
   private static final int EXPIRE_AT = 8;
   private static final int HASH = 16;
@@ -55,18 +54,16 @@ final class UndoJournal {
   private static final int KIND = 32;
   private static final int TYPE = 33;
   private static final int KEY = 34;
-  private static final long FIRST = Long.BYTES;
 
-  /** The address of the log; 0 until it is needed. */
-  private long log;
+  private final JournalLog log;
 
-  private long capacity;
-  private long end = FIRST;
+  /** The total size of the records. */
+  private long end;
 
-  /** The offset of the last record; 0 when there is none. */
+  /** The address of the last record; 0 when there is none. */
   private long last;
 
-  /** Open addressing by hash: the offset of each entry's last record that is no patch, or 0. */
+  /** Open addressing by hash: the address of each entry's last record that is no patch, or 0. */
   private long[] known = new long[TABLE_LENGTH];
 
   private int entries;
@@ -79,7 +76,8 @@ final class UndoJournal {
 
   private final boolean spansEntries;
 
-  UndoJournal(boolean spansEntries) {
+  UndoJournal(boolean spansEntries, JournalLog.Overflow overflow) {
+    this.log = new JournalLog(overflow);
     this.spansEntries = spansEntries;
   }
 
@@ -108,7 +106,7 @@ final class UndoJournal {
       remember(place, append(WHOLE, cell, hash, Cell.valueAt(cell), length));
       return;
     }
-    NativeMemory.putInt(log + record + LENGTH, length);
+    NativeMemory.putInt(record + LENGTH, length);
     omittedBytes += size(Cell.keyLength(cell), length) - size(Cell.keyLength(cell), Stub.BODY);
     remember(place, record);
   }
@@ -125,7 +123,7 @@ final class UndoJournal {
       return 0;
     }
     long record = append(STUB, cell, hash, value, Stub.BODY);
-    long body = log + record + KEY + Cell.keyLength(cell);
+    long body = record + KEY + Cell.keyLength(cell);
     Stub.createBody(cell, body, cold.place(cold.openFile(), address, value, length));
     return record;
   }
@@ -143,21 +141,21 @@ final class UndoJournal {
     long shape = known[place];
     if (shape == 0) {
       shape = append(SHAPE, cell, hash, 0, 0);
-      NativeMemory.putInt(log + shape + LENGTH, Cell.valueLength(cell));
+      NativeMemory.putInt(shape + LENGTH, Cell.valueLength(cell));
       remember(place, shape);
     }
-    int length = NativeMemory.getInt(log + shape + LENGTH);
+    int length = NativeMemory.getInt(shape + LENGTH);
     if (kind(shape) != SHAPE || count == 0 || from >= length) {
       return;
     }
-    long patched = NativeMemory.getInt(log + shape + POSITION) + size(Cell.keyLength(cell), count);
+    long patched = NativeMemory.getInt(shape + POSITION) + size(Cell.keyLength(cell), count);
     if (patched > length) {
       changing(cell, hash, writer.cold());
     } else {
-      NativeMemory.putInt(log + shape + POSITION, (int) patched);
+      NativeMemory.putInt(shape + POSITION, (int) patched);
       int kept = Math.min(count, length - from);
       long patch = append(PATCH, cell, hash, writer.valueAt(cell, from, kept) + from, kept);
-      NativeMemory.putInt(log + patch + POSITION, from);
+      NativeMemory.putInt(patch + POSITION, from);
     }
   }
 
@@ -171,27 +169,26 @@ final class UndoJournal {
 
   /** The length of the log, with cold values at their full size: a script's limit depends on it. */
   long bytes() {
-    return end - FIRST + omittedBytes;
+    return end + omittedBytes;
+  }
+
+  long residentBytes() {
+    return log.residentBytes();
   }
 
   private int kind(long record) {
-    return NativeMemory.getByte(log + record + KIND);
+    return NativeMemory.getByte(record + KIND);
   }
 
   private static long size(int keyLength, int count) {
     return ((long) KEY + keyLength + count + Long.BYTES - 1) & -Long.BYTES;
   }
 
-  /** Appends a record with {@code count} bytes from the given address; returns its offset. */
+  /** Appends a record with {@code count} bytes from the given address; returns its address. */
   private long append(int kind, long cell, long hash, long bytes, int count) {
     int keyLength = Cell.keyLength(cell);
-    long record = end;
+    long at = log.append(size(keyLength, count));
     end += size(keyLength, count);
-    if (end > capacity) {
-      capacity = Math.max(KEPT_BYTES, end + end / 2);
-      log = log == 0 ? NativeMemory.allocate(capacity) : NativeMemory.reallocate(log, capacity);
-    }
-    long at = log + record;
     NativeMemory.putLong(at + PREVIOUS, last);
     NativeMemory.putLong(at + EXPIRE_AT, Cell.expireAt(cell));
     NativeMemory.putInt(at + HASH, (int) hash);
@@ -204,15 +201,15 @@ final class UndoJournal {
     if (count > 0) {
       NativeMemory.copy(bytes, at + KEY + keyLength, count);
     }
-    last = record;
-    return record;
+    last = at;
+    return at;
   }
 
   /** The place of an entry in {@link #known}, or the free one for it. */
   private int find(long cell, long hash) {
     int mask = known.length - 1;
     int place = (int) hash & mask;
-    while (known[place] != 0 && !isOf(log + known[place], cell, (int) hash)) {
+    while (known[place] != 0 && !isOf(known[place], cell, (int) hash)) {
       place = (place + 1) & mask;
     }
     return place;
@@ -241,7 +238,7 @@ final class UndoJournal {
     int mask = known.length - 1;
     for (long each : old) {
       if (each != 0) {
-        int free = NativeMemory.getInt(log + each + HASH) & mask;
+        int free = NativeMemory.getInt(each + HASH) & mask;
         while (known[free] != 0) {
           free = (free + 1) & mask;
         }
@@ -256,9 +253,8 @@ final class UndoJournal {
       keyspace.databaseMap(databases);
     }
     byte[] bytes = new byte[0];
-    for (long record = last; record != 0; record = NativeMemory.getLong(log + record + PREVIOUS)) {
-      long at = log + record;
-      int kind = kind(record);
+    for (long at = last; at != 0; at = NativeMemory.getLong(at + PREVIOUS)) {
+      int kind = kind(at);
       int keyLength = NativeMemory.getInt(at + KEY_LENGTH);
       int length = NativeMemory.getInt(at + LENGTH);
       ValueType type = ValueType.of(NativeMemory.getByte(at + TYPE));
@@ -269,7 +265,8 @@ final class UndoJournal {
       NativeMemory.copyOut(at + KEY, bytes, 0, stored);
       if (isLong) { // The heap may be smaller than the string.
         int slot = keyspace.rules().slot(bytes, 0, keyLength);
-        long made = keyspace.writer().put(type, slot, bytes, 0, keyLength, null, 0, length, expireAt);
+        long made =
+            keyspace.writer().put(type, slot, bytes, 0, keyLength, null, 0, length, expireAt);
         NativeMemory.copy(at + KEY + keyLength, keyspace.valueAddress(made), length);
         continue;
       }
@@ -294,10 +291,8 @@ final class UndoJournal {
     if (last == 0) {
       return;
     }
-    if (capacity > KEPT_BYTES) {
-      close();
-    }
-    end = FIRST;
+    log.clear();
+    end = 0;
     omittedBytes = 0;
     last = 0;
     entries = 0;
@@ -310,10 +305,6 @@ final class UndoJournal {
 
   /** Frees the log. */
   void close() {
-    if (log != 0) {
-      NativeMemory.free(log);
-    }
-    log = 0;
-    capacity = 0;
+    log.close();
   }
 }

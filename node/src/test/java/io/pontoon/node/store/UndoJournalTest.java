@@ -18,7 +18,7 @@ class UndoJournalTest {
     try (Keyspace keyspace = new Keyspace()) {
       keyspace.putString(KEY, 0, 1, new byte[length], 0, length, Keyspace.NO_EXPIRY);
       Digest before = keyspace.digest();
-      UndoJournal journal = new UndoJournal(false);
+      UndoJournal journal = new UndoJournal(false, (_, _) -> null);
       keyspace.writer().keepsIn(journal);
       long entry = keyspace.find(KEY, 0, 1, 0);
       for (int i = 0; i < writes; i++) {

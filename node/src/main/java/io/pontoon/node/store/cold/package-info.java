@@ -11,6 +11,12 @@
  * deleted only there too. A single command that exceeds its allowance continues in writable mapped
  * files, which become ordinary cold files at the next safe point.
  *
+ * <p>Values of any length can go cold. A short one gains its length less the 14 bytes of a stub's
+ * body, so it must be idle for longer. A <em>long</em> one, of 1 MiB or more, has a hash for each
+ * block, so that reading a part costs only that part, and replies read it from its file. If a write
+ * finds no memory for its copy, that copy stays in a writable file until it is idle ({@code
+ * MappedCells}). It has no hashes meanwhile, like a value in memory.
+ *
  * <p>The sweep walks the index, so files are in the order in which snapshots and slot moves read
  * them. It also rewrites the values of files that are less than half alive.
  *

@@ -1,6 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Stub;
@@ -91,41 +90,21 @@ final class UndoJournal {
     databases = databases == null ? before : databases;
   }
 
-  /** An entry is about to be changed or removed. {@code cold} is null without tiering. */
-  void changing(long cell, long hash, @Nullable ColdValues cold) {
+  /** An entry is about to be changed or removed. */
+  void changing(long cell, long hash) {
     int place = find(cell, hash);
     if (known[place] != 0 && kind(known[place]) != SHAPE) {
       return;
     }
     int length = Cell.valueLength(cell);
-    long record =
-        Cell.isStub(cell)
-            ? append(STUB, cell, hash, Stub.body(cell), Stub.BODY)
-            : spill(cell, hash, cold);
-    if (record == 0) {
+    if (!Cell.isStub(cell)) {
       remember(place, append(WHOLE, cell, hash, Cell.valueAt(cell), length));
       return;
     }
+    long record = append(STUB, cell, hash, Stub.body(cell), Stub.BODY);
     NativeMemory.putInt(record + LENGTH, length);
     omittedBytes += size(Cell.keyLength(cell), length) - size(Cell.keyLength(cell), Stub.BODY);
     remember(place, record);
-  }
-
-  /** Records a value as a stub if memory has no room for it; otherwise returns 0. */
-  private long spill(long cell, long hash, @Nullable ColdValues cold) {
-    int length = Cell.valueLength(cell);
-    if (cold == null || !cold.spills(cell, end + length)) {
-      return 0;
-    }
-    long value = Cell.valueAt(cell);
-    long address = cold.append(value, length);
-    if (address == 0) {
-      return 0;
-    }
-    long record = append(STUB, cell, hash, value, Stub.BODY);
-    long body = record + KEY + Cell.keyLength(cell);
-    Stub.createBody(cell, body, cold.place(cold.openFile(), address, value, length));
-    return record;
   }
 
   /**
@@ -134,7 +113,7 @@ final class UndoJournal {
    */
   void changing(long cell, long hash, int from, int count, EntryWriter writer) {
     if (Cell.valueLength(cell) <= COPIED_BYTES_MAX || Cell.type(cell) != ValueType.STRING.code) {
-      changing(cell, hash, writer.cold());
+      changing(cell, hash);
       return;
     }
     int place = find(cell, hash);
@@ -150,7 +129,7 @@ final class UndoJournal {
     }
     long patched = NativeMemory.getInt(shape + POSITION) + size(Cell.keyLength(cell), count);
     if (patched > length) {
-      changing(cell, hash, writer.cold());
+      changing(cell, hash);
     } else {
       NativeMemory.putInt(shape + POSITION, (int) patched);
       int kept = Math.min(count, length - from);

@@ -35,9 +35,6 @@ public final class ColdValues {
   /** The size of one write, between which a writer waits for the disk. */
   private static final int WRITE_BYTES_MAX = 256 << 10;
 
-  /** A shorter value takes little room beside the rest of its record in an undo journal. */
-  private static final int SPILLED_BYTES_MIN = 128;
-
   private final ColdTier tier;
   private final Effort effort;
   private final int valueBytesMin;
@@ -91,14 +88,6 @@ public final class ColdValues {
   /** Whether the copy of a cold value must be in a file, because it would go cold again at once. */
   public boolean staysInFile(int length) {
     return isLong(length) && !tier.keepsHot(length);
-  }
-
-  /** Whether an undo journal of this size must store a cell's value in a file. */
-  public boolean spills(long cell, long journalBytes) {
-    return journalBytes > tier.fileBytesMin()
-        && Cell.valueLength(cell) >= SPILLED_BYTES_MIN
-        && isMovable(cell)
-        && !tier.keepsHot(journalBytes);
   }
 
   /**

@@ -41,11 +41,7 @@ public final class Stub {
   public static void create(long cell, long stub, long place) {
     NativeMemory.copy(cell, stub, Cell.valueAt(cell) - cell);
     Cell.markStub(stub);
-    createBody(cell, body(stub), place);
-  }
-
-  /** As {@link #create}, but writes only the body. */
-  public static void createBody(long cell, long body, long place) {
+    long body = body(stub);
     long value = Cell.valueAt(cell);
     NativeMemory.putLong(body, Digest.contentHash(cell, value));
     NativeMemory.putByte(body + FIRST_BYTE, NativeMemory.getByte(value));

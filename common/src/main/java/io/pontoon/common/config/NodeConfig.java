@@ -295,6 +295,13 @@ public final class NodeConfig {
           "0",
           "data size that the node holds by moving idle values to disk, about ten times memory.max"
               + " at most; 0: all data stays in memory");
+  public static final Setting<Path> TIERING_DIR =
+      Setting.of(
+          "tiering.dir",
+          optionalPath(),
+          "",
+          "directory in which the node makes a directory for its cold files, which need not"
+              + " survive a restart; empty: data-dir");
   public static final Setting<Long> MEMORY_BUFFERS_MAX =
       Setting.of(
           "memory.buffers-max",
@@ -441,6 +448,7 @@ public final class NodeConfig {
                   MEMORY_POLICY,
                   MEMORY_SAMPLES,
                   TIERING_DATA_MAX,
+                  TIERING_DIR,
                   SWEEP_INTERVAL,
                   SESSION_MAX,
                   SESSION_EXPIRY,

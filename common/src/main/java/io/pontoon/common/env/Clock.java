@@ -26,6 +26,14 @@ public interface Clock {
     return 0;
   }
 
+  /**
+   * Blocks the calling thread for about so long. Returns false at once if this clock's time cannot
+   * pass meanwhile, as in a simulation on one thread.
+   */
+  default boolean pause(long nanos) {
+    return false;
+  }
+
   /** The machine's own clocks. */
   static Clock system() {
     return SystemClock.INSTANCE;

@@ -281,7 +281,12 @@ final class FileDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      channel.force(false);
+      try {
+        channel.force(false);
+      } catch (IOException failed) {
+        // Some file systems allocate blocks only now.
+        throw isForWantOfSpace(failed, 0) ? new NoSpaceException(path.toString()) : failed;
+      }
     }
 
     @Override

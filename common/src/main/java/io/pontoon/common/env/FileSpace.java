@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
@@ -61,6 +63,15 @@ final class FileSpace {
               ValueLayout.JAVA_LONG,
               ValueLayout.JAVA_LONG,
               ValueLayout.JAVA_INT));
+  private static final MethodHandle ADVISE_WITH_ERROR =
+      bind(
+          "madvise",
+          FunctionDescriptor.of(
+              ValueLayout.JAVA_INT,
+              ValueLayout.JAVA_LONG,
+              ValueLayout.JAVA_LONG,
+              ValueLayout.JAVA_INT),
+          Linker.Option.captureCallState("errno"));
   private static final MethodHandle PAGE_SIZE =
       bind("getpagesize", FunctionDescriptor.of(ValueLayout.JAVA_INT));
   private static final int USUAL_PAGE = 4096;
@@ -79,6 +90,19 @@ final class FileSpace {
   static boolean advise(long address, long bytes, int advice) {
     try {
       return ADVISE != null && (int) ADVISE.invokeExact(address, bytes, advice) == 0;
+    } catch (Throwable broken) {
+      throw asError(broken);
+    }
+  }
+
+  /** As {@link #advise} on Linux, but slower; returns the {@code errno} of a failure, or 0. */
+  static int adviceError(long address, long bytes, int advice) {
+    StructLayout layout = Linker.Option.captureStateLayout();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = arena.allocate(layout);
+      int result = (int) ADVISE_WITH_ERROR.invokeExact(state, address, bytes, advice);
+      long errno = layout.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+      return result == 0 ? 0 : state.get(ValueLayout.JAVA_INT, errno);
     } catch (Throwable broken) {
       throw asError(broken);
     }

@@ -4,6 +4,7 @@ import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Instant;
+import java.util.concurrent.locks.LockSupport;
 
 /** The machine's clocks: the one place in Pontoon that reads them. */
 enum SystemClock implements Clock {
@@ -17,6 +18,12 @@ enum SystemClock implements Clock {
   @Override
   public long monotonicNanos() {
     return System.nanoTime();
+  }
+
+  @Override
+  public boolean pause(long nanos) {
+    LockSupport.parkNanos(nanos);
+    return true;
   }
 
   @Override

@@ -18,6 +18,10 @@ final class SystemMapping implements FileMapping {
   /** Linux has this advice from 5.14 on. */
   private static final int MADV_POPULATE_READ = 22;
 
+  private static final int EIO = 5;
+  private static final int EFAULT = 14;
+  private static final int EHWPOISON = 133;
+
   private static final long PAGE = FileSpace.pageBytes();
 
   /** Linux accepts any advice that it knows for an empty range. */
@@ -58,9 +62,19 @@ final class SystemMapping implements FileMapping {
     if (bytes > PAGE) {
       prefetch(offset, length); // Populating reads one page at a time.
     }
-    if (POPULATES && !FileSpace.advise(address + first, bytes, MADV_POPULATE_READ)) {
+    if (POPULATES
+        && !FileSpace.advise(address + first, bytes, MADV_POPULATE_READ)
+        && isUnreadable(FileSpace.adviceError(address + first, bytes, MADV_POPULATE_READ))) {
       throw new IOException(path + ": Input/output error at byte " + offset);
     }
+  }
+
+  /**
+   * Whether an error of populating means that a read of the pages would fail too. After others,
+   * such as a signal or a lack of memory, page faults read them.
+   */
+  static boolean isUnreadable(int errno) {
+    return errno == EFAULT || errno == EIO || errno == EHWPOISON;
   }
 
   @Override

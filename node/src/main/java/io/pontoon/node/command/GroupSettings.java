@@ -37,6 +37,7 @@ public final class GroupSettings {
   private Optional<StreamProducers.State> streamLimits = Optional.empty();
   private RedisVersion redisVersion = RedisVersion.of(current);
   private int entryVersion = ClusterVersion.CURRENT;
+  private long diskRoom = Long.MAX_VALUE;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
   private boolean followsRedis8 = true;
@@ -74,6 +75,15 @@ public final class GroupSettings {
    */
   public int entryVersion() {
     return entryVersion;
+  }
+
+  /** The bytes that one write of the current entry may add; see {@link DiskCheck}. */
+  public long diskRoom() {
+    return diskRoom;
+  }
+
+  public void diskRoom(long bytes) {
+    diskRoom = bytes;
   }
 
   /** See {@link ClusterVersion#CONSTANT_CHARGES}. */

@@ -47,6 +47,11 @@ final class FaultyClock implements Clock {
   }
 
   @Override
+  public boolean pause(long nanos) {
+    return sound.pause(nanos);
+  }
+
+  @Override
   public long wallMillis() {
     return sound.wallMillis() + faults.now().clockOffsetMillis();
   }

@@ -43,16 +43,14 @@ final class BackupSnapshots {
     final Transactions.Id backup;
     final SnapshotId snapshot;
     final byte[] part;
-    final long bytes;
     boolean written;
     long usedAt;
     SnapshotReader reader; // used by the disk thread
 
-    Taken(Transactions.Id backup, SnapshotId snapshot, byte[] part, long bytes) {
+    Taken(Transactions.Id backup, SnapshotId snapshot, byte[] part) {
       this.backup = backup;
       this.snapshot = snapshot;
       this.part = part;
-      this.bytes = bytes;
     }
   }
 
@@ -131,11 +129,8 @@ final class BackupSnapshots {
   private void take(
       Replica replica, Transactions.Id backup, BackupRequest request, PeerChannel from, long now) {
     long bytes = replica.machine().storedBytes();
-    long unwritten = bytes;
-    for (Taken other : all) {
-      unwritten += other.written ? 0 : other.bytes;
-    }
-    if (!parts.diskSpace().takesSnapshot(unwritten)) {
+    // A snapshot of this group that is under way gives its space to the new one.
+    if (!parts.diskSpace().own().takesSnapshot(replica.snapshots().isUnderWay() ? 0 : bytes)) {
       String text = "the disk of node " + nodeId + " has no room for a snapshot of its groups";
       send(from, new BackupReply(request.id(), Status.REFUSED, text, NOTHING));
       return;
@@ -147,7 +142,7 @@ final class BackupSnapshots {
     }
     replica.slots().resume(); // from here on the backup's lock keeps the slots in place
     SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
-    Taken taken = new Taken(backup, id, MessageCodec.encode(part), bytes);
+    Taken taken = new Taken(backup, id, MessageCodec.encode(part));
     taken.usedAt = now;
     all.add(taken);
     if (replica.snapshots().newest().equals(id)) {

@@ -1,6 +1,7 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.lane.wire.SnapshotChunk.Reply.State;
 import io.pontoon.node.raft.config.GroupConfig;
@@ -78,6 +79,9 @@ final class IncomingSnapshots {
     /** The memory of the state that this snapshot replaces. */
     final long replacedBytes;
 
+    /** Null if the disk has no space for it. */
+    DiskSpace.Claim claim;
+
     /** The part of it that cannot go cold; 0 without tiering. */
     final long replacedFixedBytes;
 
@@ -105,6 +109,12 @@ final class IncomingSnapshots {
       this.replacedBytes = replica.machine().usedBytes();
       Tiering tiering = replica.machine().tiering();
       this.replacedFixedBytes = tiering == null ? 0 : tiering.usage().fixedBytes();
+    }
+
+    void releaseClaim() {
+      if (claim != null) {
+        claim.release(false);
+      }
     }
 
     boolean isOf(SnapshotChunk chunk) {
@@ -144,7 +154,9 @@ final class IncomingSnapshots {
       if (!reserveMemory(stream, now)) {
         return;
       }
-      if (!parts.diskSpace().takesSnapshot(offer.size()) || !parts.transfers().takeIn()) {
+      stream.claim = parts.diskSpace().claimReceived(replica, offer.size());
+      if (stream.claim == null || !parts.transfers().takeIn()) {
+        stream.releaseClaim();
         parts.snapshotMemory().release(replica.group());
         replies.send(stream, 0, State.LATER);
         return;
@@ -241,6 +253,7 @@ final class IncomingSnapshots {
   private void onBytes(Stream stream, SnapshotChunk chunk) {
     if (chunk.offset() == stream.announced) {
       stream.announced += chunk.bytes().length;
+      stream.claim.wrote(chunk.bytes().length);
       stream.gapTold = false;
       parts.disk().execute(() -> store(stream, chunk));
     } else if (chunk.offset() > stream.announced && !stream.gapTold) {
@@ -413,6 +426,7 @@ final class IncomingSnapshots {
 
   private void end(Stream stream) {
     streams.remove(stream.replica.group());
+    stream.releaseClaim();
     parts.transfers().giveBackIn();
     parts.snapshotMemory().release(stream.replica.group());
   }

@@ -70,7 +70,7 @@ final class LaneSearch {
             parts.snapshots().graphs(),
             parts.disk(),
             step -> lane.call(() -> add(null, 0, step)),
-            parts.diskSpace()::takesSnapshot);
+            parts.diskSpace().own()::hasSpare);
     indexes = new LaneIndexes(parts.search(), files);
   }
 

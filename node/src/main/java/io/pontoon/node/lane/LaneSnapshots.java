@@ -82,7 +82,7 @@ final class LaneSnapshots {
 
   /** Returns the replica whose snapshot is now durable; null when there is none. */
   Replica onWritten(LaneMessage.SnapshotWritten written) {
-    Replica replica = here.onWritten(written.id());
+    Replica replica = here.onWritten(written.id(), written.failure() == null);
     if (replica != null && written.failure() != null) {
       failed(replica, written.id(), written.failure());
       return null;

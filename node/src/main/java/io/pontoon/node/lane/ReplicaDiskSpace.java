@@ -1,9 +1,15 @@
 package io.pontoon.node.lane;
 
+import static io.pontoon.node.lane.capacity.PeerDiskSpace.EXHAUSTED;
+import static io.pontoon.node.lane.capacity.PeerDiskSpace.HOPELESS;
+import static io.pontoon.node.lane.capacity.PeerDiskSpace.SHORT;
+
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.lane.capacity.DiskSpace;
-import io.pontoon.node.lane.capacity.PeerDiskSpace;
+import io.pontoon.node.raft.Message;
 import io.pontoon.node.replica.LogSpace;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.wal.Wal;
@@ -22,52 +28,108 @@ public final class ReplicaDiskSpace implements LogSpace {
     this.clock = clock;
   }
 
-  /** Whether there is space for a snapshot of a state of so many bytes. */
-  boolean takesSnapshot(long bytes) {
-    return disk.takesSnapshot(bytes);
+  /** This node's own disk. */
+  DiskSpace own() {
+    return disk;
   }
 
   @Override
-  public boolean takesCommands(Replica replica, long bytes) {
-    return disk.takesCommands(bytes, wal.submittedBytes())
-        && (disk.peers().allHaveEnough()
-            || votersShort(replica, PeerDiskSpace.SHORT) * 2 < replica.config().voterCount());
+  public boolean admits(Replica replica, DiskEffect effect, long bytes) {
+    long submitted = wal.submittedBytes();
+    return switch (effect) {
+      case ADDS -> disk.takesCommands(bytes, submitted) && !lacksMajority(replica, SHORT);
+      case MOVES, MIXED ->
+          !wal.isStalled()
+              && disk.takesMoves(bytes, submitted)
+              && !lacksMajority(replica, EXHAUSTED);
+      case FREES -> !wal.isStalled() && disk.takesDeletions(bytes, submitted);
+    };
   }
 
   @Override
-  public Status refusal(Replica replica) {
-    boolean hopeless =
-        disk.isHopeless()
-            || votersShort(replica, PeerDiskSpace.HOPELESS) * 2 >= replica.config().voterCount();
-    return hopeless ? Status.DISK_FULL : Status.BUSY;
+  public Status refusal(Replica replica, DiskEffect effect, long bytes) {
+    boolean isFinal =
+        effect == DiskEffect.ADDS
+            ? disk.isHopeless() || disk.isTooLarge(bytes) || lacksMajority(replica, HOPELESS)
+            : (disk.isHopeless() && !disk.isFreeing())
+                || disk.isTooLarge(bytes)
+                || (effect != DiskEffect.FREES && lacksMajority(replica, EXHAUSTED));
+    return isFinal ? Status.DISK_FULL : Status.BUSY;
   }
 
   @Override
-  public boolean takesEntries(long bytes) {
-    return !wal.isStalled() && disk.takesEntries(bytes, wal.submittedBytes());
-  }
-
-  @Override
-  public boolean takesRewrite(long bytes) {
-    return !wal.isStalled() && disk.takesRewrite(bytes, wal.submittedBytes());
+  public long room() {
+    return disk.room();
   }
 
   /**
-   * How many voters are on other nodes whose disks are in this state, or a worse one. If there is
-   * one, unreachable voters count too, because they cannot make up for it.
+   * A short disk keeps its reserve for the entries that free space. But if the group depends on
+   * short disks, its leader has stopped proposing others, and those that it did propose are in the
+   * way of every deletion.
    */
-  private int votersShort(Replica replica, byte state) {
+  @Override
+  public boolean accepts(Replica replica, Message.Append append) {
+    long submitted = wal.submittedBytes();
+    if (wal.isStalled() || !disk.takesDeletions(append.bytes(), submitted)) {
+      return false;
+    } else if (disk.takesCommands(0, submitted) || lacksMajority(replica, SHORT)) {
+      return true;
+    }
+    return switch (EntryDiskEffect.of(append.entries(), replica.machine())) {
+      case FREES -> true;
+      case MOVES, MIXED -> disk.takesMoves(append.bytes(), submitted);
+      case ADDS -> false;
+    };
+  }
+
+  /**
+   * Claims the space for a leader's snapshot; null if there is none. As with entries, more data
+   * than the replica has now may take the reserve only if the group depends on short disks.
+   */
+  DiskSpace.Claim claimReceived(Replica replica, long bytes) {
+    long growth = bytes - replica.machine().storedBytes();
+    boolean fits =
+        growth <= 0
+            || disk.hasSpare(growth)
+            || replica.group() == GroupInfo.META
+            || (replica.config().isVoter(replica.replica()) && lacksMajority(replica, SHORT));
+    return fits && disk.takesSnapshot(bytes) ? disk.claim(bytes) : null;
+  }
+
+  @Override
+  public boolean takesRewrite(long bytes, boolean usesReserve) {
+    long submitted = wal.submittedBytes();
+    return !wal.isStalled()
+        && (usesReserve
+            ? disk.takesDeletions(bytes, submitted)
+            : disk.takesCommands(bytes, submitted));
+  }
+
+  @Override
+  public boolean isFull(int node) {
+    return disk.peers().of(node) >= HOPELESS;
+  }
+
+  /**
+   * Whether the voters whose disks are better than this state are no majority. If one is not
+   * better, unreachable voters count too, because they cannot make up for it.
+   */
+  private boolean lacksMajority(Replica replica, byte state) {
+    if (disk.peers().allHaveEnough() && disk.state() < state) {
+      return false;
+    }
     int found = 0;
     int unreachable = 0;
     for (int voter : replica.config().voters()) {
+      boolean isOwn = voter == replica.replica();
       int node = replica.info().nodeOf(voter);
-      if (disk.peers().of(node) >= state) {
+      if ((isOwn ? disk.state() : disk.peers().of(node)) >= state) {
         found++;
-      } else if (!heartbeat.view().isHeard(node)) {
+      } else if (!isOwn && !heartbeat.view().isHeard(node)) {
         unreachable++;
       }
     }
-    return found == 0 ? 0 : found + unreachable;
+    return found > 0 && (found + unreachable) * 2 >= replica.config().voterCount();
   }
 
   /** Another node reports the state of its disk. Any thread. */

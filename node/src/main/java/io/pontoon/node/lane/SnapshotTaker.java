@@ -1,6 +1,7 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.SnapshotFromLog;
@@ -49,7 +50,7 @@ final class SnapshotTaker {
   private final Executor disk;
   private final Clock clock;
   private final SnapshotRateLimiter share;
-  private final ReplicaDiskSpace diskSpace;
+  private final DiskSpace diskSpace;
   private final Consumer<LaneMessage> tell;
   private final LinkedHashMap<SnapshotId, Task> tasks = new LinkedHashMap<>();
 
@@ -63,6 +64,7 @@ final class SnapshotTaker {
     final StateMachine.SnapshotSource source;
     final boolean large;
     final long begun;
+    final DiskSpace.Claim claim;
     SnapshotCopy copy; // null unless the blocks come from the disk; used by the disk thread
     SnapshotWriter writer; // used by the disk thread
     boolean failed; // used by the disk thread
@@ -71,13 +73,19 @@ final class SnapshotTaker {
     long heldMost;
     boolean allMade;
 
-    Task(Replica replica, SnapshotId id, StateMachine.SnapshotSource source, long now) {
+    Task(
+        Replica replica,
+        SnapshotId id,
+        StateMachine.SnapshotSource source,
+        DiskSpace.Claim claim,
+        long now) {
       this.replica = replica;
       this.id = id;
       this.metadata = replica.configAt(id.index()).encode();
       this.source = source;
       this.large = replica.machine().storedBytes() >= LARGE_BYTES;
       this.begun = now;
+      this.claim = claim;
     }
   }
 
@@ -87,16 +95,20 @@ final class SnapshotTaker {
     this.disk = parts.disk();
     this.clock = parts.clock();
     this.share = parts.share();
-    this.diskSpace = parts.diskSpace();
+    this.diskSpace = parts.diskSpace().own();
     this.tell = tell;
   }
 
   void begin(Replica replica, SnapshotId id, StateMachine.SnapshotSource source) {
-    Task task = new Task(replica, id, source, clock.monotonicNanos());
+    DiskSpace.Claim claim = diskSpace.claim(replica.machine().storedBytes());
+    Task task = new Task(replica, id, source, claim, clock.monotonicNanos());
     if (source instanceof SnapshotFromLog(SnapshotId base)) {
       task.copy = new SnapshotCopy(parts, base, id.index(), replica.machine()::fresh);
     }
-    tasks.put(id, task);
+    Task replaced = tasks.put(id, task);
+    if (replaced != null) {
+      replaced.claim.release(false);
+    }
   }
 
   boolean isWriting(SnapshotId id) {
@@ -256,10 +268,12 @@ final class SnapshotTaker {
       return null;
     }
     task.ahead -= written.bytes();
+    task.claim.wrote(written.bytes());
     if (written.failure() == null) {
       return null;
     }
     task.source.cancel();
+    task.claim.release(false);
     tasks.remove(written.id());
     disk.execute(() -> abandon(task));
     return task.replica;
@@ -270,6 +284,7 @@ final class SnapshotTaker {
     for (Task task : List.copyOf(tasks.values())) {
       if (task.replica == replica) {
         tasks.remove(task.id);
+        task.claim.release(false);
         disk.execute(() -> abandon(task));
       }
     }
@@ -292,11 +307,12 @@ final class SnapshotTaker {
   }
 
   /** Returns the replica whose snapshot was completed, or null when it had been given up. */
-  Replica onWritten(SnapshotId id) {
+  Replica onWritten(SnapshotId id, boolean isComplete) {
     Task task = tasks.remove(id);
     if (task == null) {
       return null;
     }
+    task.claim.release(isComplete);
     log.info(
         "group {}: snapshot of index {}, {} KiB in {} ms, peak copy-on-write memory {} KiB",
         id.group(),

@@ -214,8 +214,7 @@ public final class LogRetention {
         && bytes <= REWRITTEN_BYTES_MAX
         // When disk space is low, rewrite only once per applied index. Otherwise groups that cannot
         // commit would rewrite forever: each rewrite fills segments and triggers more.
-        && (host.logSpace().takesEntries(bytes)
-            || (rewrittenAfter != replica.appliedIndex() && host.logSpace().takesRewrite(bytes)));
+        && host.logSpace().takesRewrite(bytes, rewrittenAfter != replica.appliedIndex());
   }
 
   private void truncate(Holder holder, SnapshotId id) {
@@ -254,7 +253,11 @@ public final class LogRetention {
     Holder holder = Holder.NOBODY;
     for (Status.Follower follower : raft.status().followers()) {
       if (follower.match() < index) {
-        if (follower.answering() && raft.isHeard(follower.replica())) {
+        // A full disk takes no entries that add data, but it takes a snapshot once they are
+        // deleted.
+        if (follower.answering()
+            && raft.isHeard(follower.replica())
+            && !host.logSpace().isFull(replica.info().nodeOf(follower.replica()))) {
           return Holder.CATCHING_UP;
         }
         holder = Holder.ABSENT;

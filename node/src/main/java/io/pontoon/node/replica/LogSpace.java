@@ -1,24 +1,36 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.node.command.DiskEffect;
+import io.pontoon.node.raft.Message;
 
 /** Whether the disks have space, as a replica checks before it appends to its log. */
 public interface LogSpace {
   /**
-   * Whether there is space for so many bytes of clients' write commands, on this node's disk and on
-   * those of a majority.
+   * Whether a leader may propose so many bytes with this effect: its own disk has space for them,
+   * and so have those of a majority.
    */
-  boolean takesCommands(Replica replica, long bytes);
+  boolean admits(Replica replica, DiskEffect effect, long bytes);
 
   /**
-   * The status for commands refused for lack of space: {@code BUSY} while some is about to be
-   * freed, otherwise {@code DISK_FULL}.
+   * The status for commands that are not admitted: {@code BUSY} while space is about to be freed,
+   * otherwise {@code DISK_FULL}.
    */
-  Status refusal(Replica replica);
+  Status refusal(Replica replica, DiskEffect effect, long bytes);
 
-  /** Whether this node's disk has space for so many bytes of entries from a leader. */
-  boolean takesEntries(long bytes);
+  /** The bytes that one write may add, if it is admitted; {@code Long.MAX_VALUE} for no bound. */
+  long room();
 
-  /** Whether it has space to write so many bytes of uncommitted entries again. */
-  boolean takesRewrite(long bytes);
+  /** Whether this node's disk has space for a leader's entries. */
+  boolean accepts(Replica replica, Message.Append append);
+
+  /**
+   * Whether it has space to write so many bytes of uncommitted entries again.
+   *
+   * @param usesReserve whether they may take the space that is kept for deletions
+   */
+  boolean takesRewrite(long bytes, boolean usesReserve);
+
+  /** Whether another node has reported that its disk is full, and will stay so. */
+  boolean isFull(int node);
 }

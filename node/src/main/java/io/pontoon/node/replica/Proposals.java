@@ -7,6 +7,7 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
@@ -58,6 +59,9 @@ final class Proposals {
   private long after;
   private long proposedAt;
   private boolean hasSlotChange;
+
+  /** Whether the next entry has a batch of which apply must refuse the writes that add data. */
+  private boolean isDiskFull;
 
   /** When the first slot change of the next entry was added. */
   private long slotChangeAt;
@@ -200,10 +204,12 @@ final class Proposals {
       builder.undo(begin);
       throw damaged;
     }
-    if (!host.logSpace().takesCommands(replica, batch.length())
-        && (machine.grows(commands) || !host.logSpace().takesEntries(batch.length()))) {
-      builder.undo(begin);
-      return host.isHandingOver(replica) ? Status.BUSY : host.logSpace().refusal(replica);
+    if (!host.logSpace().admits(replica, DiskEffect.ADDS, batch.length())) {
+      Status status = admitToFullDisk(commands);
+      if (status != Status.OK) {
+        builder.undo(begin);
+        return status;
+      }
     }
     if (host.overMemory() && machine.grows(commands) && host.isHandingOver(replica)) {
       builder.undo(begin);
@@ -221,24 +227,43 @@ final class Proposals {
     return Status.OK;
   }
 
+  /**
+   * Decides on a batch when the disks have no space for more data. One that may add some is
+   * admitted only once no snapshot and no other leader can help, because apply then refuses that
+   * part for good.
+   */
+  private Status admitToFullDisk(EncodedCommands commands) {
+    LogSpace space = host.logSpace();
+    int bytes = commands.length();
+    DiskEffect effect = replica.machine().diskEffect(commands);
+    boolean isChecked = replica.clusterVersion() >= ClusterVersion.DISK_ALLOWANCE;
+    if (effect == DiskEffect.ADDS || effect == DiskEffect.MIXED) {
+      Status refusal =
+          host.isHandingOver(replica)
+              ? Status.BUSY
+              : space.refusal(replica, DiskEffect.ADDS, bytes);
+      if (refusal == Status.BUSY || effect == DiskEffect.ADDS || !isChecked) {
+        return refusal;
+      }
+    }
+    if (!space.admits(replica, effect, length())) {
+      return host.isHandingOver(replica) ? Status.BUSY : space.refusal(replica, effect, bytes);
+    }
+    isDiskFull |= effect == DiskEffect.MIXED;
+    return Status.OK;
+  }
+
   /** Adds reads that must go through the log, before the waiting writes. */
   void addReads(BatchOrigin batchOrigin, EncodedCommands commands) {
     reads.addReads(batchOrigin.epoch(), commands);
     readers.add(batchOrigin);
   }
 
-  /** Whether so many bytes may be added to the next entry; at a leader only. */
-  boolean mayAdd(int bytes) {
+  /** Whether so many bytes with this effect may be added to the next entry; at a leader only. */
+  boolean mayAdd(DiskEffect effect, int bytes) {
     return replica.leads()
         && fit(bytes, config.waitingBytesMax())
-        && host.logSpace().takesCommands(replica, length() + bytes);
-  }
-
-  /** As {@link #mayAdd}, for what is accepted like a deletion when disk space is short. */
-  boolean mayAddToFreeSpace(int bytes) {
-    return replica.leads()
-        && fit(bytes, config.waitingBytesMax())
-        && host.logSpace().takesEntries(length() + bytes);
+        && host.logSpace().admits(replica, effect, length() + bytes);
   }
 
   /** Adds an encoded {@code SlotChange}. */
@@ -410,6 +435,9 @@ final class Proposals {
       readers.add(null);
     }
     Allowance allowance = host.allowance(replica);
+    if (replica.clusterVersion() >= ClusterVersion.DISK_ALLOWANCE) {
+      allowance = allowance.withDisk(isDiskFull ? 0 : host.logSpace().room());
+    }
     if (!allowance.equals(Allowance.UNLIMITED)
         && replica.group() != GroupInfo.META
         && replica.clusterVersion() >= ClusterVersion.ALLOWANCES) {
@@ -441,6 +469,7 @@ final class Proposals {
     Arrays.fill(origins, 0, known, null);
     after = 0;
     hasSlotChange = false;
+    isDiskFull = false;
     proposedAt = replica.now();
     return taken;
   }

@@ -380,7 +380,7 @@ public final class Replica {
     }
     if (message instanceof Message.Append append
         && !append.entries().isEmpty()
-        && (!host.logSpace().takesEntries(append.bytes())
+        && (!host.logSpace().accepts(this, append)
             || !host.admitsEntries(append.bytes())
             || (!config().isVoter(replica) && !host.fillsNewReplica(this)))) {
       return;

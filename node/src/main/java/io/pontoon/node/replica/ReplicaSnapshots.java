@@ -98,6 +98,10 @@ public final class ReplicaSnapshots {
     return newest;
   }
 
+  public boolean isUnderWay() {
+    return underWay != null;
+  }
+
   /** Reads the clock by which the next entry is timed. */
   long applyClock() {
     return cost.needsThreadTime() ? host.threadNanos() : host.monotonicNanos();

@@ -3,6 +3,7 @@ package io.pontoon.node.replica;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.RuleChange;
 import io.pontoon.common.topology.RuleChange.Phase;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.meta.MapChange.RulesReported;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
@@ -149,7 +150,10 @@ final class RuleMigration implements AutoCloseable {
     boolean isFree =
         machine.runs().reservations().isEmpty()
             && (!drains || machine.transactions().locks().isIdle());
-    if (isDue && isFree && slots.rules().mayFreeze(number) && proposals.mayAdd(0)) {
+    if (isDue
+        && isFree
+        && slots.rules().mayFreeze(number)
+        && proposals.mayAdd(DiskEffect.ADDS, 0)) {
       proposals.addRules(new RuleStep.Freeze(number, change.next()));
       freezes = drains ? 2 : 1;
       freezeProposedAt = replica.now();
@@ -205,7 +209,7 @@ final class RuleMigration implements AutoCloseable {
         && (freezes > 0 || slots.rules().takesPartIn(number))
         && !isPending
         && !has(progress, piece.attempt(), piece.index())
-        && proposals.mayAdd(piece.bytes().length)) {
+        && proposals.mayAdd(DiskEffect.MOVES, piece.bytes().length)) {
       proposals.addRules(piece);
       proposed.put(piece.from(), new Proposed(node, piece.attempt(), piece.index(), replica.now()));
     } else {

@@ -7,6 +7,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.migration.KeyChangeListener;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotCopy;
@@ -375,10 +376,20 @@ public final class SlotMigrations implements KeyChangeListener {
     }
   }
 
+  /**
+   * A full disk stops the copy of a slot, but not the steps that end its move: nobody can delete
+   * the keys of a frozen slot.
+   */
+  public static DiskEffect diskEffect(SlotChange change) {
+    return change instanceof SlotChange.Piece piece && !piece.last()
+        ? DiskEffect.ADDS
+        : DiskEffect.FREES;
+  }
+
   /** Returns false if the log has no room for it now. */
   private boolean propose(SlotChange change) {
     byte[] bytes = change.encode();
-    boolean fits = proposals.mayAdd(bytes.length);
+    boolean fits = proposals.mayAdd(diskEffect(change), bytes.length);
     if (fits) {
       proposals.addSlot(bytes);
     }

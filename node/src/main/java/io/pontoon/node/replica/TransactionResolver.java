@@ -2,6 +2,7 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import io.pontoon.node.transaction.Inquiry;
@@ -184,9 +185,8 @@ public final class TransactionResolver {
 
   private void propose(Id id, byte how) {
     byte[] end = TransactionEnd.encode(id, how);
-    // An open transaction postpones the snapshot that would free the disk.
-    boolean isOpen = machine().transactions().isOpen(id);
-    if (isOpen ? proposals.mayAddToFreeSpace(end.length) : proposals.mayAdd(end.length)) {
+    // Its locks would stop deletions, and an open one postpones the snapshot that frees the disk.
+    if (proposals.mayAdd(DiskEffect.FREES, end.length)) {
       proposals.addTransaction(end);
     }
   }

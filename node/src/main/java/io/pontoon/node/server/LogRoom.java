@@ -1,6 +1,6 @@
 package io.pontoon.node.server;
 
-import io.pontoon.node.lane.replicas.SnapshotSpace;
+import io.pontoon.node.lane.capacity.SnapshotSpace;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -53,6 +53,10 @@ public final class Node implements AutoCloseable {
   private static final long STOP_SECONDS = 5;
 
   private final Disk disk;
+
+  /** Null without {@code tiering.dir}. */
+  private final Disk coldDisk;
+
   private final NettyLoops loops;
   private final ScheduledExecutorService files;
   private final ScheduledExecutorService controller;
@@ -87,13 +91,16 @@ public final class Node implements AutoCloseable {
           HostPort.text(config.get(NodeConfig.NODE_BIND), config.get(NodeConfig.NODE_PORT)));
     }
     Disk disk = null;
+    Disk coldDisk = null;
     try {
       disk = Disk.lock(config.get(NodeConfig.DATA_DIR));
       NodeSettings.requireLargeEnough(disk);
+      coldDisk = NodeSettings.lockColdDirectory(config);
       FirstUse.run(config);
-      return new Node(config, tls, disk, progress);
+      return new Node(config, tls, disk, coldDisk, progress);
     } catch (IOException | UncheckedIOException refused) {
       closeQuietly(disk);
+      closeQuietly(coldDisk);
       throw StartupException.storage(FileFailure.describe(refused), refused);
     }
   }
@@ -113,8 +120,10 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private Node(NodeConfig config, Tls tls, Disk disk, StartProgress progress) throws IOException {
+  private Node(NodeConfig config, Tls tls, Disk disk, Disk coldDisk, StartProgress progress)
+      throws IOException {
     this.disk = disk;
+    this.coldDisk = coldDisk;
     String name = "node" + config.get(NodeConfig.NODE_ID);
     loops = new NettyLoops(config.lanes(), name + "-lane");
     files = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, name + "-files"));
@@ -146,7 +155,8 @@ public final class Node implements AutoCloseable {
                     Runtime.getRuntime().availableProcessors(),
                     work -> daemon(work, name + "-start")),
                 AtomixMembership::join,
-                machine(config)));
+                machine(config),
+                coldDisk));
     NodeCore opened = null;
     try {
       ClusterMap stored = new NodeFiles(disk).map();
@@ -200,7 +210,8 @@ public final class Node implements AutoCloseable {
             sound.log(),
             sound.workers(),
             sound.membership(),
-            sound.machine());
+            sound.machine(),
+            sound.coldDisk());
     if (byFile) {
       faults.start(sound.files());
     }
@@ -337,6 +348,7 @@ public final class Node implements AutoCloseable {
     }
     loops.shutdown(STOP_SECONDS);
     closeQuietly(disk);
+    closeQuietly(coldDisk);
   }
 
   /** This does not wait for the files thread, whose backlog may outlast the process. */

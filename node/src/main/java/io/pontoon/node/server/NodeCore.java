@@ -35,6 +35,7 @@ import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.LaneMeters;
 import io.pontoon.node.lane.replicas.ProgressBoard;
 import io.pontoon.node.lane.replicas.Quarantine;
+import io.pontoon.node.lane.tier.NoRoomException;
 import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.lane.wire.LeaderBroadcast;
@@ -189,7 +190,9 @@ public final class NodeCore {
         replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
       }
     } catch (ColdReadError unreadable) {
-      throw new IOException(unreadable.getMessage(), unreadable);
+      throw unreadable.getCause() instanceof NoRoomException full
+          ? full.withUnread(start.unreadBytes())
+          : new IOException(unreadable.getMessage(), unreadable);
     }
     if (tier != null) {
       tier.starting(false);
@@ -603,6 +606,9 @@ public final class NodeCore {
   /** Takes no more connections and begins no new work. Returns false when it had stopped before. */
   public boolean stopTaking() {
     boolean healthy = !stopping.getAndSet(true);
+    if (tier != null) {
+      tier.stopWaiting();
+    }
     walMaintenance.stop();
     nodeIdentity.stop();
     standing.stop();

@@ -23,6 +23,7 @@ import java.util.List;
  * @param log who writes what a lane does not write itself
  * @param workers who reads back what the disk holds
  * @param membership how it becomes a member of the cluster
+ * @param coldDisk the directory of {@code tiering.dir}, held by the caller; null without that
  */
 public record NodePorts(
     Clock clock,
@@ -36,8 +37,39 @@ public record NodePorts(
     WalDriver log,
     StartupWorkers workers,
     Membership.Factory membership,
-    Machine machine) {
+    Machine machine,
+    Disk coldDisk) {
   public NodePorts {
     loops = List.copyOf(loops);
+  }
+
+  /** The ports of a node whose cold files are in its data directory. */
+  public NodePorts(
+      Clock clock,
+      Randomness randomness,
+      Disk disk,
+      PeerNetwork network,
+      ByteBufAllocator allocator,
+      List<Scheduler> loops,
+      Scheduler files,
+      Scheduler controller,
+      WalDriver log,
+      StartupWorkers workers,
+      Membership.Factory membership,
+      Machine machine) {
+    this(
+        clock,
+        randomness,
+        disk,
+        network,
+        allocator,
+        loops,
+        files,
+        controller,
+        log,
+        workers,
+        membership,
+        machine,
+        null);
   }
 }

@@ -29,6 +29,7 @@ import io.pontoon.node.wal.Fsync;
 import io.pontoon.node.wal.WalConfig;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +166,9 @@ final class NodeSettings {
 
   static DiskSpace diskSpace(NodeConfig config, long diskBytes) {
     return new DiskSpace(
-        LogRoom.EMPTY.bound(config.get(NodeConfig.WAL_BYTES_MAX)), segmentBytes(config, diskBytes));
+        LogRoom.EMPTY.bound(config.get(NodeConfig.WAL_BYTES_MAX)),
+        segmentBytes(config, diskBytes),
+        diskBytes);
   }
 
   static long bufferBytes(NodeConfig config) {
@@ -255,6 +258,18 @@ final class NodeSettings {
   }
 
   /**
+   * Opens this node's directory below {@code tiering.dir}, which several nodes may share; null
+   * without that setting.
+   */
+  static Disk lockColdDirectory(NodeConfig config) throws IOException {
+    Path parent = config.get(NodeConfig.TIERING_DIR);
+    String name =
+        "%s-%016x-%d"
+            .formatted(ColdDirectory.NAME, clusterId(config), config.get(NodeConfig.NODE_ID));
+    return parent.toString().isEmpty() ? null : Disk.lock(parent.resolve(name));
+  }
+
+  /**
    * Deletes the cold values of an earlier run, also if tiering is now off. Returns the tier of a
    * starting node, or null without tiering.
    */
@@ -266,16 +281,19 @@ final class NodeSettings {
       throws IOException {
     Disk disk = ports.disk();
     long dataMax = config.get(NodeConfig.TIERING_DATA_MAX);
+    if (disk.mayHaveDirectory(ColdDirectory.NAME)) {
+      ColdDirectory.empty(disk.directory(ColdDirectory.NAME));
+    }
     if (dataMax == 0) {
-      if (disk.mayHaveDirectory(ColdDirectory.NAME)) {
-        ColdDirectory.empty(disk.directory(ColdDirectory.NAME));
+      if (ports.coldDisk() != null) {
+        ColdDirectory.empty(ports.coldDisk());
       }
       return null;
     }
     TierLimits limits = change.apply(TierLimits.of(config.get(NodeConfig.MEMORY_MAX), dataMax));
     ColdDirectory files =
         ColdDirectory.open(
-            disk.directory(ColdDirectory.NAME),
+            ports.coldDisk() == null ? disk.directory(ColdDirectory.NAME) : ports.coldDisk(),
             ports.files(),
             ports.clock(),
             segmentBytes(config, disk.totalBytes()),

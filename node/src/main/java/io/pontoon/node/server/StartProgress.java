@@ -64,6 +64,11 @@ public final class StartProgress {
     entries.increment();
   }
 
+  /** About how many bytes of snapshots and log entries are left to read. */
+  long unreadBytes() {
+    return Math.max(0, totalBytes - bytes.sum());
+  }
+
   void finish() {
     finished = true;
   }

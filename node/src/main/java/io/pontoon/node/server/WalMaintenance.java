@@ -6,8 +6,11 @@ import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.capacity.DiskSpace;
+import io.pontoon.node.lane.capacity.MemoryLimit;
+import io.pontoon.node.lane.capacity.SnapshotSpace;
 import io.pontoon.node.lane.pool.Lanes;
-import io.pontoon.node.lane.replicas.SnapshotSpace;
+import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.replica.LogRetention.Pressure;
 import io.pontoon.node.wal.Wal;
@@ -41,6 +44,9 @@ final class WalMaintenance {
 
   /** The syncs of a snapshot cost about as much as writing so many bytes. */
   private static final long SNAPSHOT_OVERHEAD = 256 << 10;
+
+  /** A snapshot's file that exceeds its data by less than this is not worth replacing. */
+  private static final long SHRUNK_BYTES = 16 << 10;
 
   /** Freed segments are kept for reuse up to one in so many parts of the log's bound. */
   private static final int SPARE_PART = 4;
@@ -99,6 +105,9 @@ final class WalMaintenance {
       } else if (isWorthReleasing(status)) {
         releaseOldest(status, Pressure.WORTHWHILE);
       }
+      if (diskSpace.isShort()) {
+        replaceLargeSnapshots();
+      }
       if (wal.isStalled()) {
         ports.log().ask();
       }
@@ -140,17 +149,19 @@ final class WalMaintenance {
     // In this order: what the log is given meanwhile is counted twice rather than not at all.
     long taken = wal.takenBytes();
     long free = ports.disk().freeBytes();
+    SnapshotSpace snapshots = snapshotSpace();
     DiskSpace.Found found =
         new DiskSpace.Found(
             free,
             wal.preparedBytes(),
             status.bytes(),
             status.holders().length > 0,
-            snapshotSpace().largestBytes(),
-            wal.openBytes());
+            wal.openBytes(),
+            snapshots,
+            coldSpace(snapshots));
     long now = ports.clock().monotonicNanos();
     long available = Math.min(free, Long.MAX_VALUE / 2) + found.prepared() + status.bytes();
-    room = LogRoom.measure(snapshotSpace(), available);
+    room = LogRoom.measure(snapshots, available);
     long logBytesMax = room.bound(config.get(NodeConfig.WAL_BYTES_MAX));
     diskSpace.logBytesMax(logBytesMax);
     if (diskSpace.measured(found, taken, now)) {
@@ -168,17 +179,51 @@ final class WalMaintenance {
     }
   }
 
+  /** The lanes' reports are up to a second old, in which the data can grow by much. */
   private SnapshotSpace snapshotSpace() {
-    return lanes.all().stream()
-        .map(lane -> lane.report().snapshotSpace())
-        .reduce(SnapshotSpace.NONE, SnapshotSpace::plus);
+    SnapshotSpace space = SnapshotSpace.NONE;
+    long reported = 0;
+    for (Lane lane : lanes.all()) {
+      LaneReport report = lane.report();
+      space = space.plus(report.snapshotSpace());
+      reported += report.dataBytes();
+    }
+    return reported == 0 ? space : space.grownBy(Math.max(0, memory().usedBytes() - reported));
+  }
+
+  private MemoryLimit memory() {
+    return lanes.all().getFirst().parts().memory();
+  }
+
+  /** A start loads the snapshots, so it needs cold files also for the data deleted since them. */
+  private DiskSpace.Cold coldSpace(SnapshotSpace snapshots) {
+    NodeTier tier = memory().tier();
+    if (tier == null) {
+      return DiskSpace.Cold.NONE;
+    }
+    long reserve = tier.diskReserve(snapshots.freedBytes());
+    boolean isShared = tier.files().mayShare(ports.disk());
+    tier.files().leaveFree(isShared ? diskSpace.reserve() : 0);
+    return new DiskSpace.Cold(isShared ? reserve : 0, tier.files().roomBytes() - reserve);
+  }
+
+  /** A snapshot of a group that has shrunk frees space, even if it truncates no log. */
+  private void replaceLargeSnapshots() {
+    for (Lane lane : lanes.all()) {
+      for (ReplicaStatus replica : lane.report().replicas()) {
+        if (replica.snapshotBytes()
+            > replica.dataBytes() + replica.dataBytes() / 4 + SHRUNK_BYTES) {
+          lanes.wantSnapshot(replica.group());
+        }
+      }
+    }
   }
 
   private void sayWhetherShort(long free) {
     if (diskSpace.isShort()) {
       log.warn(
-          "{} has {} MiB free, which the next snapshot may need: writes are refused until there is"
-              + " more",
+          "{} has {} MiB free, which is the reserve for snapshots and deletions: writes that add"
+              + " data are refused; delete keys, or enlarge the disk",
           ports.disk().describe(),
           free >> 20);
     } else {

@@ -41,7 +41,10 @@ public final class GraphStore {
   public void retain(int group, List<Long> keys) throws IOException {
     List<String> kept = keys.stream().map(key -> fileName(group, key)).toList();
     for (String name : disk.list()) {
-      if (name.endsWith(SUFFIX) && name.startsWith(prefix(group)) && !kept.contains(name)) {
+      if (name.endsWith(SUFFIX)
+          && name.startsWith(prefix(group))
+          && SnapshotStore.isOwn(name)
+          && !kept.contains(name)) {
         disk.delete(name);
       }
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /**
  * The snapshots of a node's groups, one file each. A file has its name only once all of it is
@@ -27,6 +28,11 @@ public final class SnapshotStore {
 
   static final String WRITTEN = ".written" + UNFINISHED;
   private static final String RECEIVED = ".received" + UNFINISHED;
+
+  private static final Pattern OWN =
+      Pattern.compile(
+          "\\d{10}-(\\d{19}-\\d{19}\\.snapshot|[0-9a-f]{16}\\.graph)"
+              + "(\\.written\\.part|\\.[0-9a-f]{16}\\.received\\.part)?");
 
   private static final int NAME_LENGTH = 10 + 1 + 19 + 1 + 19 + SUFFIX.length();
 
@@ -47,12 +53,17 @@ public final class SnapshotStore {
    */
   public static SnapshotStore open(Disk disk, long clusterId) throws IOException {
     for (String name : disk.list()) {
-      if (name.endsWith(WRITTEN)) {
+      if (name.endsWith(WRITTEN) && isOwn(name)) {
         disk.delete(name);
       }
     }
     disk.syncDirectory(); // the earlier run may have died between a rename and its sync
     return new SnapshotStore(disk, clusterId);
+  }
+
+  /** Whether this is the name of a snapshot or a graph, finished or not. */
+  public static boolean isOwn(String name) {
+    return OWN.matcher(name).matches();
   }
 
   /** As {@link #open}, for a directory in which nothing may be changed. */

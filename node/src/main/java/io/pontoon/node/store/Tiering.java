@@ -47,12 +47,15 @@ public final class Tiering {
   private long reportedMappedBytes;
   private long otherBytes;
 
+  /** Whether a lane ticks this keyspace, which it does not while a snapshot is loaded into it. */
+  private boolean isOnLane;
+
   Tiering(Keyspace keyspace, ColdTier tier) {
     this.keyspace = keyspace;
     this.tier = tier;
     this.arena = keyspace.arena();
-    this.values = new ColdValues(tier, keyspace.effort(), MOVABLE_TYPES);
-    this.overflow = new OverflowCells(values::createOverflow, tier.fileBytesMin());
+    this.values = new ColdValues(tier, keyspace.effort(), MOVABLE_TYPES, this::awaitRoomForCell);
+    this.overflow = new OverflowCells(this::createOverflow, tier.fileBytesMin());
     this.sweep = new ColdSweep(keyspace, tier, values);
     this.prefetch = new ColdPrefetch(keyspace, values);
     this.step = tier.reportedStep();
@@ -81,7 +84,20 @@ public final class Tiering {
 
   /** See {@link JournalLog.Overflow}. A journal may take as much memory as one command. */
   ColdFiles.@Nullable File journalFile(long bytes, long residentBytes) {
-    return residentBytes + bytes > tier.allowance() ? values.createOverflow(bytes) : null;
+    if (residentBytes + bytes <= tier.allowance()) {
+      return null;
+    }
+    tier.awaitRoom(arena.usedBytes() - reportedCellBytes + residentBytes + bytes, bytes, isOnLane);
+    return values.createOverflow(bytes);
+  }
+
+  private void awaitRoomForCell(long bytes) {
+    tier.awaitRoom(arena.usedBytes() - reportedCellBytes + bytes, bytes, isOnLane);
+  }
+
+  private ColdFiles.@Nullable File createOverflow(long bytes) {
+    tier.awaitRoom(arena.usedBytes() - reportedCellBytes, bytes, isOnLane);
+    return values.createOverflow(bytes);
   }
 
   /** See {@link Keyspace#relieve}. */
@@ -91,6 +107,9 @@ public final class Tiering {
       return;
     }
     report();
+    if (added > 0) {
+      tier.awaitRoom(0, 0, isOnLane);
+    }
     long owed = tier.owedBytes(Math.max(0, added));
     if (owed > 0 && values.movableBytes() > 0) {
       sweep.run(owed, owed / BYTES_OF_VISIT, tier.cutoff());
@@ -134,6 +153,7 @@ public final class Tiering {
    * @param other the memory of the keyspace's replica outside the keyspace, such as search indexes
    */
   public void tick(long other) {
+    isOnLane = true;
     otherBytes = other;
     values.nextCycle();
     mapped.tick();

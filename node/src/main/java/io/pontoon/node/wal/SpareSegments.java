@@ -61,6 +61,10 @@ final class SpareSegments {
     this.segmentBytes = segmentBytes;
   }
 
+  static boolean isOwn(String name) {
+    return name.matches(PREFIX + "\\d+") || name.equals(UNFINISHED) || name.equals(MAKESHIFT);
+  }
+
   /** Takes over what an earlier run had prepared, if it fits. */
   synchronized void recover() throws IOException {
     for (String name : disk.list()) {
@@ -73,7 +77,7 @@ final class SpareSegments {
         }
         file.close();
       }
-      if (name.startsWith(PREFIX) || name.equals(UNFINISHED) || name.equals(MAKESHIFT)) {
+      if (isOwn(name)) {
         disk.delete(name);
       }
     }

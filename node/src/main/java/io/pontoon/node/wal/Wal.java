@@ -119,6 +119,11 @@ public final class Wal implements Closeable {
         config, clock, listener, groups, segments, spareSegments, recovered, replay, reader);
   }
 
+  /** Whether this is the name of a file that a log makes. */
+  public static boolean isOwn(String name) {
+    return name.matches("\\d{19}\\" + Segment.SUFFIX) || SpareSegments.isOwn(name);
+  }
+
   /**
    * What was found, ascending by group. Given once: a second call returns an empty list, so that
    * the entries can be collected.

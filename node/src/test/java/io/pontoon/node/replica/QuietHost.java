@@ -3,6 +3,7 @@ package io.pontoon.node.replica;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplyBatch.Status;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
@@ -20,23 +21,33 @@ class QuietHost implements ReplicaHost {
   static final LogSpace ENOUGH =
       new LogSpace() {
         @Override
-        public boolean takesCommands(Replica replica, long bytes) {
+        public boolean admits(Replica replica, DiskEffect effect, long bytes) {
           return true;
         }
 
         @Override
-        public Status refusal(Replica replica) {
+        public Status refusal(Replica replica, DiskEffect effect, long bytes) {
           return Status.DISK_FULL;
         }
 
         @Override
-        public boolean takesEntries(long bytes) {
+        public long room() {
+          return Long.MAX_VALUE;
+        }
+
+        @Override
+        public boolean accepts(Replica replica, Message.Append append) {
           return true;
         }
 
         @Override
-        public boolean takesRewrite(long bytes) {
+        public boolean takesRewrite(long bytes, boolean usesReserve) {
           return true;
+        }
+
+        @Override
+        public boolean isFull(int node) {
+          return false;
         }
       };
 

@@ -4,11 +4,13 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.server.Node;
+import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.RouterClient;
 import io.pontoon.ops.kubernetes.Pod;
@@ -18,11 +20,9 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,19 +66,15 @@ final class NodeDeparture {
     this.shutdown = shutdown;
   }
 
-  /** A data directory whose node has left the cluster becomes an empty one. Before it is opened. */
+  /** Deletes a node's files if it has left the cluster; before its data directory is opened. */
   static void wipeIfLeft(Path data) throws StartupException {
     if (!Files.exists(data.resolve(LEFT))) {
       return;
     }
-    try (Stream<Path> all = Files.walk(data)) {
-      // The mark goes last: what is cut short is done again.
-      Comparator<Path> mark = Comparator.comparing(file -> file.equals(data.resolve(LEFT)));
-      for (Path file : all.sorted(mark.thenComparing(Comparator.reverseOrder())).toList()) {
-        if (!file.equals(data)) {
-          Files.delete(file);
-        }
-      }
+    try (Disk disk = Disk.lock(data)) {
+      new NodeFiles(disk).wipe();
+      disk.delete(LEFT); // The mark goes last, so that an interrupted wipe is repeated.
+      disk.syncDirectory();
       log.info("{} was emptied: its node has left the cluster", data);
     } catch (IOException | UncheckedIOException e) {
       throw StartupException.storage("cannot empty " + data + ": " + ErrorText.of(e), e);

@@ -147,6 +147,9 @@ public final class ScriptProcedure implements Procedure {
     private boolean isLong;
     private boolean mayGrow = invocation.allowsOom();
 
+    /** Whether it has moved an element, after which a full disk lets it go on. */
+    private boolean hasMoved;
+
     /**
      * Whether {@link #proceed} is on the stack, so that a reply that comes at once need not call
      * it.
@@ -319,6 +322,8 @@ public final class ScriptProcedure implements Procedure {
       int flags = flags(script.resp3());
       if (spec.isWrite()) {
         mayGrow |= !invocation.needsMemory() && !spec.denyOom();
+        flags |= hasMoved ? CommandCodec.ALLOW_FULL_DISK : 0;
+        hasMoved |= spec.across() == Across.MOVE_ELEMENT;
       } else {
         caller.reads(spec, args);
       }

@@ -123,6 +123,8 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
     if (!parts.needsMemory()) {
       // The destination of RENAME or SMOVE gets a command that would be refused on its own.
       part.commands.addFlags(CommandCodec.ALLOW_OOM);
+    } else if (first.spec.across() == Across.MOVE_ELEMENT) {
+      part.commands.addFlags(CommandCodec.ALLOW_FULL_DISK);
     }
     return new PartRequest(
         flags, part.commands, List.of(), first.watch(), part.watched, first.session.resp3());

@@ -36,6 +36,12 @@ public final class CommandCodec {
    */
   public static final int ALLOW_OOM = 2;
 
+  /**
+   * Of a write within a transaction's part, in the bit of {@link #ROUGHLY}: it belongs to the move
+   * of an element, so a full disk does not refuse it.
+   */
+  public static final int ALLOW_FULL_DISK = 4;
+
   /** Of a queued SPUBLISH, in the same bit: its channel lives in the group of its slot. */
   public static final int SHARD_SLOT = 2;
 

@@ -17,6 +17,8 @@ import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.Work;
@@ -96,6 +98,9 @@ final class AppliedScript {
   private long touchedMost;
 
   private boolean mayGrow;
+
+  /** A full disk lets a script go on once it has deleted or moved something. */
+  private boolean hasWritten;
 
   AppliedScript(
       Execution x,
@@ -317,6 +322,11 @@ final class AppliedScript {
     if (refusal != null) {
       return refusal;
     }
+    if (DiskCheck.refuses(x, spec, named, hasWritten)) {
+      x.reply.error(DiskEffect.DISK_FULL);
+      return null;
+    }
+    hasWritten |= spec.isWrite();
     callsOnKeys++;
     long before = x.keyspace.traffic().touched();
     refusal = execute(spec, named);

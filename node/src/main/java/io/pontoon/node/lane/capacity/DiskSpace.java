@@ -1,16 +1,19 @@
 package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.protocol.Frame;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much the node may still write to its disk, and what. The WAL is truncated only behind
- * snapshots, and those need disk space themselves: so commands are refused while there is still
- * enough for the largest snapshot, and Raft's own writes are accepted for longer than that.
- * Thread-safe: the thread that maintains the WAL measures, all lanes read.
+ * How much the node may still write to its disk, and what. Writes that add data stop while the disk
+ * still has a reserve for the snapshots that truncate the WAL, for the cold files, and for the log
+ * of the writes that free space. Of those, moves and scripts stop first, and deletions only when
+ * nothing but the space for votes is left.
+ *
+ * <p>Thread-safe: the thread that maintains the WAL measures, and all lanes read and claim.
  */
 public final class DiskSpace {
-  /** Entries up to this size most likely hold no client data. */
-  private static final int SMALL_BYTES = 4 << 10;
+  /** What a snapshot's file takes beside its state. */
+  private static final int SNAPSHOT_EXTRA_BYTES = 4 << 10;
 
   private static final long VOTING_BYTES = 1 << 20;
 
@@ -21,49 +24,122 @@ public final class DiskSpace {
   private static final long UNBOUNDED = 1L << 60;
 
   /**
-   * One measurement of the disk.
+   * One measurement of the disk, in bytes.
    *
-   * @param free free bytes
-   * @param prepared bytes of the segments allocated in advance for the WAL
-   * @param log bytes of the WAL's segments
+   * @param free the free space
+   * @param prepared the segments that are allocated in advance for the WAL
+   * @param log the WAL's segments
    * @param cuttable whether snapshots would free some of those
-   * @param largest the most that the largest snapshot of a group may take
-   * @param open bytes left in the segment that is being written
+   * @param open what is left in the segment that is being written
    */
   public record Found(
-      long free, long prepared, long log, boolean cuttable, long largest, long open) {}
+      long free,
+      long prepared,
+      long log,
+      boolean cuttable,
+      long open,
+      SnapshotSpace snapshots,
+      Cold cold) {}
+
+  /**
+   * The space for cold files, in bytes.
+   *
+   * @param reserve what they may still take of this disk without new data
+   * @param spare what their own disk has beyond its reserve
+   */
+  public record Cold(long reserve, long spare) {
+    /** A node without tiering. */
+    public static final Cold NONE = new Cold(0, Long.MAX_VALUE);
+  }
 
   /** Body of {@link Frame#DISK_SPACE}: the state of the sender's disk. */
   public record Told(int state) {}
 
+  /**
+   * The result of a measurement. Each limit is a position of the WAL, counted as its submitted
+   * bytes are.
+   *
+   * @param spare the bytes beyond the reserve
+   * @param dataBytes how much of them the log of new data may take
+   * @param open the limit that needs no new segment
+   * @param writable the limit of a log that takes all free space
+   */
+  private record Limits(
+      long free,
+      long spare,
+      long room,
+      long dataBytes,
+      long data,
+      long moves,
+      long open,
+      long writable,
+      boolean isFreeing,
+      byte state) {}
+
+  /** The space for a snapshot that is being written or received. Owned by one lane. */
+  public final class Claim {
+    private long left;
+
+    private Claim(long bytes) {
+      left = bytes;
+      claimed.addAndGet(bytes);
+    }
+
+    public void wrote(long bytes) {
+      long used = Math.min(left, bytes);
+      left -= used;
+      claimed.addAndGet(-used);
+    }
+
+    /** Ends the claim. A complete snapshot is about to free a part of the WAL. */
+    public void release(boolean isComplete) {
+      wrote(left);
+      completed.addAndGet(isComplete ? 1 : 0);
+    }
+  }
+
   private final long segmentBytes;
 
-  /** The WAL takes client data up to this position, counted as {@code submitted} is. */
-  private volatile long dataUpTo = UNBOUNDED;
+  /** The reserve for the WAL: a segment for the next start, one in use, and some for deletions. */
+  private final long logReserve;
 
-  /** The same for small entries. */
-  private volatile long smallUpTo = UNBOUNDED;
+  private final long votingBytes;
+  private final AtomicLong claimed = new AtomicLong();
+  private final AtomicLong completed = new AtomicLong();
+  private final PeerDiskSpace peers = new PeerDiskSpace();
+  private volatile Limits limits =
+      new Limits(
+          UNBOUNDED,
+          UNBOUNDED,
+          Long.MAX_VALUE,
+          UNBOUNDED,
+          UNBOUNDED,
+          UNBOUNDED,
+          UNBOUNDED,
+          UNBOUNDED,
+          false,
+          PeerDiskSpace.ENOUGH);
 
-  /** The same for all but empty entries, so that the WAL keeps room for terms and votes. */
-  private volatile long votingUpTo = UNBOUNDED;
-
-  private volatile long free = UNBOUNDED;
-  private volatile boolean hopeless;
+  // These belong to the measuring thread.
   private long logBytesMax;
   private long logBound;
-  private long reserve;
+  private long snapshotReserve;
   private long shortSince;
-  private boolean isShort;
-  private final PeerDiskSpace peers = new PeerDiskSpace();
+  private long dataWhenShort;
+  private long completedBefore;
+  private long freeingUntil = Long.MIN_VALUE;
 
   /**
    * @param logBytesMax the WAL's bound on a disk that is large enough
    * @param segmentBytes size of one segment
+   * @param diskBytes size of the disk; 0 if it is not known
    */
-  public DiskSpace(long logBytesMax, long segmentBytes) {
+  public DiskSpace(long logBytesMax, long segmentBytes, long diskBytes) {
     this.logBytesMax = logBytesMax;
     this.segmentBytes = segmentBytes;
     this.logBound = logBytesMax;
+    this.logReserve = 2 * segmentBytes + Math.min(2 * segmentBytes, diskBytes / 16);
+    this.votingBytes = Math.min(VOTING_BYTES, segmentBytes / 8);
   }
 
   /** Changes the WAL's bound on a disk that is large enough. For the measuring thread. */
@@ -80,34 +156,76 @@ public final class DiskSpace {
    */
   public boolean measured(Found found, long taken, long now) {
     peers.expire(now);
-    boolean wasShort = isShort;
-    long available = Math.min(UNBOUNDED, found.free) + found.prepared;
-    reserve = found.largest + found.largest / 8 + segmentBytes;
-    long spendable = available - reserve - segmentBytes;
-    logBound = Math.clamp((found.log + spendable) / 2, 0, logBytesMax);
-    // Where a snapshot could free space, the space that it needs is kept for it.
-    smallUpTo =
-        found.cuttable && available >= found.largest
-            ? taken + available - found.largest - found.largest / 8
-            : UNBOUNDED;
-    // A node whose WAL is stalled cannot vote. The last prepared segment is for the next start.
-    long writable =
-        found.open + Math.min(UNBOUNDED, found.free) + Math.max(0, found.prepared - segmentBytes);
-    votingUpTo = taken + writable - Math.min(VOTING_BYTES, segmentBytes / 8);
-    free = found.free;
+    boolean wasShort = isShort();
+    long free = Math.min(UNBOUNDED, found.free);
+    long needed = found.snapshots.neededBytes();
+    // After this round of snapshots has freed the log, the next one must fit as well.
+    long next = found.snapshots.addedBytes() + found.snapshots.largestBytes() - found.log;
+    snapshotReserve = Math.max(needed, next) + needed / 8 + SNAPSHOT_EXTRA_BYTES;
+    long own = free + found.prepared - snapshotReserve - logReserve - found.cold.reserve;
+    logBound = Math.clamp((found.log + own) / 2, 0, logBytesMax);
+    long spare = Math.min(own, found.cold.spare);
     // Hysteresis: once short, the disk counts as short until a whole segment more is free.
-    isShort = spendable <= (wasShort ? segmentBytes : 0);
-    dataUpTo = isShort ? Long.MIN_VALUE : taken + spendable;
-    if (isShort && !wasShort) {
-      shortSince = now;
+    boolean isShort = spare <= (wasShort ? segmentBytes : 0);
+    shortSince = isShort && wasShort ? shortSince : now;
+    boolean isFreeing = isFreeing(now);
+    // The last prepared segment is for the next start.
+    long allocatable = free + Math.max(0, found.prepared - segmentBytes);
+    long moveBytes = moveBytes(found, allocatable, now);
+    boolean isTiered = found.cold.spare != Long.MAX_VALUE;
+    // Each byte of data goes into the log and into a snapshot, and with tiering into a cold file.
+    long dataBytes = isShort ? 0 : (spare + segmentBytes) / (isTiered ? 3 : 2);
+    byte state = isShort ? PeerDiskSpace.SHORT : PeerDiskSpace.ENOUGH;
+    if (isShort && (!found.cuttable || now - shortSince > SNAPSHOT_WAIT_NANOS)) {
+      boolean isExhausted = moveBytes < 0 || (moveBytes == 0 && !isFreeing);
+      state = isExhausted ? PeerDiskSpace.EXHAUSTED : PeerDiskSpace.HOPELESS;
     }
-    hopeless = isShort && (!found.cuttable || now - shortSince > SNAPSHOT_WAIT_NANOS);
+    limits =
+        new Limits(
+            free,
+            spare,
+            isTiered ? Math.max(1, spare) : Long.MAX_VALUE,
+            dataBytes,
+            isShort ? Long.MIN_VALUE : taken + dataBytes,
+            taken + moveBytes,
+            taken + found.open,
+            taken + found.open + allocatable,
+            isFreeing,
+            state);
     return isShort != wasShort;
   }
 
-  /** The state of this disk that other nodes are sent. For the measuring thread. */
+  private boolean isFreeing(long now) {
+    long count = completed.get();
+    if (count != completedBefore) {
+      completedBefore = count;
+      freeingUntil = now + SNAPSHOT_WAIT_NANOS;
+    }
+    return claimed.get() > 0 || now < freeingUntil;
+  }
+
+  /**
+   * The bytes that moves and scripts may log; negative if they have added too much data. They may
+   * free nothing, so they leave space for deletions, and for snapshots that would truncate the log.
+   */
+  private long moveBytes(Found found, long allocatable, long now) {
+    long data = found.snapshots.totalBytes();
+    long needed = found.snapshots.neededBytes();
+    if (now - shortSince <= SNAPSHOT_WAIT_NANOS) {
+      dataWhenShort = now == shortSince ? data : Math.max(dataWhenShort, data);
+    } else if (data - dataWhenShort > Math.max(segmentBytes / 2, needed / 32)) {
+      return -1;
+    }
+    long bytes = found.open + allocatable - votingBytes - segmentBytes / 2;
+    if (found.cuttable && allocatable >= needed + SNAPSHOT_EXTRA_BYTES) {
+      bytes = Math.min(bytes, found.open + Math.max(0, allocatable - needed - segmentBytes));
+    }
+    return Math.max(0, bytes);
+  }
+
+  /** The state of this disk that other nodes are sent. */
   public byte state() {
-    return hopeless ? PeerDiskSpace.HOPELESS : isShort ? PeerDiskSpace.SHORT : PeerDiskSpace.ENOUGH;
+    return limits.state;
   }
 
   /** The states of the other nodes' disks. */
@@ -122,12 +240,22 @@ public final class DiskSpace {
 
   /** Disk space reserved for snapshots. For the measuring thread. */
   public long reserve() {
-    return reserve;
+    return snapshotReserve;
   }
 
-  /** Whether commands are refused. For the measuring thread. */
+  /** Whether writes that add data are refused. */
   public boolean isShort() {
-    return isShort;
+    return state() >= PeerDiskSpace.SHORT;
+  }
+
+  /** Whether this node cannot soon free space for new data by itself. */
+  public boolean isHopeless() {
+    return state() >= PeerDiskSpace.HOPELESS;
+  }
+
+  /** Whether a snapshot is under way or has just ended, so that the WAL may shrink soon. */
+  public boolean isFreeing() {
+    return limits.isFreeing;
   }
 
   /**
@@ -135,33 +263,51 @@ public final class DiskSpace {
    * so far.
    */
   public boolean takesCommands(long bytes, long submitted) {
-    return submitted + bytes <= dataUpTo;
+    return submitted + bytes <= limits.data;
+  }
+
+  /** Whether waiting cannot help commands of this size, although the disk takes smaller ones. */
+  public boolean isTooLarge(long bytes) {
+    Limits now = limits;
+    return now.state == PeerDiskSpace.ENOUGH && !now.isFreeing && bytes > now.dataBytes;
+  }
+
+  /** As {@link #takesCommands}, for moves and scripts. */
+  public boolean takesMoves(long bytes, long submitted) {
+    return submitted + bytes <= limits.moves && takesDeletions(bytes, submitted);
   }
 
   /**
-   * Whether a follower may accept entries of so many bytes. Small ones are accepted for longer:
-   * without a new leader's first entry no reads could be served.
+   * As {@link #takesCommands}, for deletions. They leave only the space of snapshots under way, and
+   * that for terms and votes. A new leader's empty entry is always taken, or no reads were served.
    */
-  public boolean takesEntries(long bytes, long submitted) {
-    return submitted + bytes <= (bytes <= SMALL_BYTES ? smallUpTo : dataUpTo)
-        && (bytes == 0 || submitted + bytes <= votingUpTo);
+  public boolean takesDeletions(long bytes, long submitted) {
+    Limits now = limits;
+    long limit =
+        Math.min(now.writable - votingBytes, Math.max(now.open, now.writable - claimed.get()));
+    return bytes == 0 || submitted + bytes <= limit;
   }
 
   /**
-   * Whether even a short disk has space to write uncommitted entries again, which frees their
-   * segment.
+   * The bytes that one write may add to the cold files. Without tiering there is no bound, because
+   * apply then needs no disk space.
    */
-  public boolean takesRewrite(long bytes, long submitted) {
-    return submitted + bytes <= Math.min(smallUpTo, votingUpTo);
+  public long room() {
+    return limits.room;
   }
 
-  /** Whether there is space for a snapshot of a state of so many bytes. */
+  /** Whether so many bytes can be written without touching the reserve. */
+  public boolean hasSpare(long bytes) {
+    return bytes <= limits.spare;
+  }
+
+  /** Whether a snapshot of a state of so many bytes fits beside those that are under way. */
   public boolean takesSnapshot(long bytes) {
-    return free >= bytes + SMALL_BYTES;
+    return limits.free - claimed.get() >= bytes + SNAPSHOT_EXTRA_BYTES;
   }
 
-  /** Whether this node cannot soon free space by itself. */
-  public boolean isHopeless() {
-    return hopeless;
+  /** Keeps the WAL and other snapshots out of so many bytes. */
+  public Claim claim(long bytes) {
+    return new Claim(bytes);
   }
 }

@@ -73,7 +73,7 @@ public final class MemoryLimit {
 
   /** The node's own bound on its data: {@code memory.max}, or with tiering its capacity. */
   public long ownMax() {
-    return tier == null ? memoryMax : tier.capacity(settledBytes());
+    return tier == null ? memoryMax : tier.capacity(settledBytes(), usedBytes());
   }
 
   /** How large commands and values may be on this node, whatever {@code CONFIG SET} says. */

@@ -19,6 +19,9 @@ public final class PeerDiskSpace {
   /** Short of space, and that will not change soon. */
   public static final byte HOPELESS = 2;
 
+  /** As {@link #HOPELESS}, and only deletions are admitted. */
+  public static final byte EXHAUSTED = 3;
+
   private byte[] states = {};
   private long[] toldAt = {};
 

@@ -28,6 +28,21 @@
  * for a lagging follower, which lets one slow node slow the cluster; a fixed share for each group,
  * which starves a busy group among hundreds of idle ones.
  *
+ * <h2>A full disk</h2>
+ *
+ * <p>{@code DiskSpace} keeps a reserve for the snapshots of all groups, for cold files and for the
+ * log of deletions. A batch is admitted to that reserve by its {@code DiskEffect}. If it mixes
+ * deletions with other writes, or has a script, the entry's {@code Allowance} says that the disk is
+ * full, and all replicas refuse the writes that add data. A script goes on once it has deleted or
+ * moved something. Moves and scripts stop when they have added data or used their part of the
+ * reserve; deletions leave only the space of snapshots that are being written.
+ *
+ * <p>With tiering, each entry also bounds what one write may copy or pad. If apply still finds
+ * neither memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}.
+ *
+ * <p>Rejected: admitting small batches, since a small command can copy a large value; keeping
+ * deletions out of the space for a snapshot that has not begun, since it may never begin.
+ *
  * <h2>Giving up leadership</h2>
  *
  * <p>Heartbeats carry each node's {@code Fitness}, and each leader decides for itself. A decision

@@ -1,6 +1,7 @@
 package io.pontoon.node.lane.replicas;
 
 import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.node.lane.capacity.SnapshotSpace;
 import java.util.List;
 
 /**

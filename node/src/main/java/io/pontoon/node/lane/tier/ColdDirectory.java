@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,11 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
   private static final long MEASURED_NANOS = 100_000_000;
   private static final long RETRY_NANOS = 1_000_000_000;
 
+  /** The space at which a full disk takes values again: more than one write of the sweep. */
+  private static final long RESUME_BYTES = 256 << 10;
+
+  private static final Pattern OWN = Pattern.compile("[0-9]{1,19}\\.values");
+
   private final Disk disk;
   private final Executor thread;
   private final Clock clock;
@@ -51,6 +57,11 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
   private final LongAdder reads = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder readNanos = new LongAdder();
+
+  /** The free space at the last measurement, less what has been written since. */
+  private final AtomicLong freeBytes = new AtomicLong();
+
+  private volatile long leftFree;
   private volatile long nextMeasurement;
   private volatile boolean isStopped;
 
@@ -89,10 +100,17 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
     return new ColdDirectory(disk, thread, clock, floorBytes, unsyncedMax, fatal);
   }
 
-  /** Deletes all files of such a directory. */
+  /** Whether this is the name of a cold file. */
+  public static boolean isOwn(String name) {
+    return OWN.matcher(name).matches();
+  }
+
+  /** Deletes the cold files of a directory, and no others. */
   public static void empty(Disk disk) throws IOException {
     for (String name : disk.list()) {
-      disk.delete(name);
+      if (isOwn(name)) {
+        disk.delete(name);
+      }
     }
   }
 
@@ -114,13 +132,55 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
     if (now - nextMeasurement >= 0) {
       nextMeasurement = now + MEASURED_NANOS;
       long free = disk.freeBytes();
-      if (free <= floorBytes) {
+      freeBytes.set(free);
+      if (free <= floorBytes + (isFull() ? RESUME_BYTES : 0)) {
         refuse(disk.describe() + " has " + (free >> 20) + " MiB free");
       } else if (isFull.compareAndSet(true, false)) {
         log.info("{} takes cold values again", disk.describe());
       }
     }
     return !isFull();
+  }
+
+  /** Whether so many bytes fit above the floor. */
+  public boolean hasSpace(long bytes) {
+    return hasSpace() && (freeBytes.get() - floorBytes >= bytes || roomBytes() >= bytes);
+  }
+
+  /** Whether the disk has space beyond {@link #leaveFree}, for values that could stay in memory. */
+  public boolean hasSpareSpace() {
+    return hasSpace() && freeBytes.get() - floorBytes > leftFree;
+  }
+
+  /** Sets the space above the floor that is kept for snapshots, unless memory is nearly full. */
+  public void leaveFree(long bytes) {
+    leftFree = bytes;
+  }
+
+  /** Measures the free space above the floor; it is negative below that. */
+  public long roomBytes() {
+    long free = disk.freeBytes();
+    freeBytes.set(free);
+    return Math.min(free, Long.MAX_VALUE / 2) - floorBytes;
+  }
+
+  /** False if the other directory is certainly on another file system. */
+  public boolean mayShare(Disk other) {
+    return disk.totalBytes() == other.totalBytes();
+  }
+
+  public String describe() {
+    return disk.describe();
+  }
+
+  /** Counts a write in advance, because a disk can fill between two measurements. */
+  private boolean take(long bytes) {
+    if (!hasSpace(bytes)) {
+      refuse(disk.describe() + " has " + (freeBytes.get() >> 20) + " MiB free");
+      return false;
+    }
+    freeBytes.addAndGet(-bytes);
+    return true;
   }
 
   private void refuse(String reason) {
@@ -136,7 +196,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
 
   @Override
   public @Nullable File create(long bytes, boolean isWritable) {
-    if (isStopped || !hasSpace()) {
+    if (isStopped || !take(isWritable ? bytes : 0)) {
       return null;
     }
     String name = names.incrementAndGet() + ".values";
@@ -177,6 +237,17 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
         file.sync();
       }
     }
+  }
+
+  /** Lets the calling thread wait for a moment; false if it cannot. */
+  boolean pause() {
+    return clock.pause(MEASURED_NANOS);
+  }
+
+  /** Stops the process; the caller throws the result. */
+  ColdReadError stop(IOException failure) {
+    fatal.accept(failure);
+    return new ColdReadError(failure);
   }
 
   private void syncIfDue() {
@@ -252,7 +323,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
 
     @Override
     public boolean write(long from, long to, int count) {
-      if (!hasSpace()) {
+      if (!take(count)) {
         return false;
       }
       try {
@@ -304,8 +375,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
     private ColdReadError stop(String reason) {
       IOException failure =
           new IOException(reason + "; check the disk, and restart: cold values are written again");
-      fatal.accept(failure);
-      return new ColdReadError(failure);
+      return ColdDirectory.this.stop(failure);
     }
 
     @Override
@@ -327,7 +397,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
       long bytes = unsynced.get();
       try {
         if (bytes > 0 && !isClosed && !isStopped) {
-          file.sync();
+          syncUnlessFull();
         }
         if (isLast && !isClosed) {
           isClosed = true;
@@ -340,6 +410,15 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
       unsyncedBytes.addAndGet(-bytes);
       if (unsynced.addAndGet(-bytes) > 0 && !unsyncedFiles.contains(this)) {
         unsyncedFiles.add(this);
+      }
+    }
+
+    /** Should the kernel drop the pages that it could not write, their hashes will show it. */
+    private void syncUnlessFull() throws IOException {
+      try {
+        file.sync();
+      } catch (Disk.NoSpaceException full) {
+        refuse(full);
       }
     }
 

@@ -2,7 +2,10 @@ package io.pontoon.node.lane.tier;
 
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.TierUsage;
+import io.pontoon.node.store.memory.ColdReadError;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when and which values of a node go cold, from the sums that its keyspaces report.
@@ -36,6 +39,11 @@ public class NodeTier implements ColdTier {
   /** The weight of {@link #capacity}'s assumption, as a fraction of the memory. */
   private static final double ASSUMED_PART = 1 / 8.0;
 
+  /** The multiple of {@code memory.max} that data may take while the disk is full. */
+  private static final double FULL_DISK_MAX = 1.25;
+
+  private static final Logger log = LoggerFactory.getLogger(NodeTier.class);
+
   private final TierLimits limits;
   private final ColdDirectory files;
 
@@ -45,6 +53,7 @@ public class NodeTier implements ColdTier {
   private long sampledBytes;
   private volatile TierUsage usage = TierUsage.NONE;
   private volatile boolean isStarting;
+  private volatile boolean isStopping;
 
   public NodeTier(TierLimits limits, ColdDirectory files) {
     this.limits = limits;
@@ -62,6 +71,11 @@ public class NodeTier implements ColdTier {
   /** Sets whether the node is reading its data directory, before its lanes run. */
   public void starting(boolean starts) {
     isStarting = starts;
+  }
+
+  /** Ends all waits for disk space with an error, so that the lanes can stop. */
+  public void stopWaiting() {
+    isStopping = true;
   }
 
   @Override
@@ -117,8 +131,52 @@ public class NodeTier implements ColdTier {
   }
 
   @Override
+  public void awaitRoom(long unreportedBytes, long fileBytes, boolean mayWait) {
+    if (!(mayWait || isStarting) || hasRoom(unreportedBytes, fileBytes)) {
+      return;
+    }
+    long excess = usage.hotBytes() + unreportedBytes - limits.memoryMax();
+    NoRoomException full =
+        new NoRoomException(
+            files.describe(), Math.max(1, Math.max(excess, fileBytes) - files.roomBytes()));
+    if (isStarting) {
+      throw new ColdReadError(full);
+    }
+    log.error("a lane waits, and other nodes take over its groups: {}", full.getMessage());
+    while (!hasRoom(unreportedBytes, fileBytes)) {
+      if (isStopping || !files.pause()) {
+        throw files.stop(full);
+      }
+    }
+    log.info("the lane goes on: {} has space again", files.describe());
+  }
+
+  /** Disk space would not help if hardly anything can go cold. */
+  private boolean hasRoom(long unreportedBytes, long fileBytes) {
+    TierUsage now = usage;
+    return now.hotBytes() + unreportedBytes <= FULL_DISK_MAX * limits.memoryMax()
+        || now.movableBytes() + unreportedBytes <= limits.memoryMax() / 16
+        || files.hasSpace(
+            Math.max(fileBytes, Math.min(now.movableBytes(), now.hotBytes() - limits.memoryMax())));
+  }
+
+  /**
+   * The disk space that cold files may need without new data. Collecting a file's garbage first
+   * rewrites up to half of it, and a file has up to a quarter of a group's cold values. A start
+   * keeps less in memory than a running node.
+   *
+   * @param deletedBytes the data that a start would load, and then delete
+   */
+  public long diskReserve(long deletedBytes) {
+    TierUsage now = usage;
+    long loadedCold = now.hotBytes() + deletedBytes - (long) (LOADING * limits.hotMax());
+    return now.coldBytes() / 8 + Math.clamp(loadedCold, 0, now.movableBytes() + deletedBytes);
+  }
+
+  @Override
   public boolean isShort() {
-    return fill() > SHORT && usage.movableBytes() > 0;
+    double fill = fill();
+    return fill > SHORT && usage.movableBytes() > 0 && (fill > URGENT || files.hasSpareSpace());
   }
 
   /** Whether the sweep must not pause between its steps. */
@@ -177,10 +235,19 @@ public class NodeTier implements ColdTier {
    * Further data is assumed to resemble the present data, or to fit while there is little.
    */
   public long capacity(long usedBytes) {
+    return capacity(usedBytes, usedBytes);
+  }
+
+  /**
+   * As {@link #capacity(long)}, while moving slots and snapshots have copies of some data. The
+   * copies show what the data is like, but they do not count against the limits.
+   */
+  public long capacity(long settledBytes, long usedBytes) {
     double memory = limits.memoryMax();
-    double fixed = fixedBytes();
+    double all = fixedBytes();
+    double fixed = settledBytes < usedBytes ? all * settledBytes / usedBytes : all;
     double assumed = fixed < memory ? ASSUMED_PART : 0;
-    double factor = (usedBytes + assumed * limits.dataMax()) / (fixed + assumed * memory);
-    return Math.clamp(Math.round(usedBytes + (memory - fixed) * factor), 1, limits.dataMax());
+    double factor = (usedBytes + assumed * limits.dataMax()) / (all + assumed * memory);
+    return Math.clamp(Math.round(settledBytes + (memory - fixed) * factor), 1, limits.dataMax());
   }
 }

@@ -11,17 +11,31 @@ import org.jspecify.annotations.NullMarked;
  * @param heapBytes the bound on each of: blocked commands, transactions, watched keys, unread
  *     messages and the sources of {@code EVAL}
  * @param uploadBytes the bound on all uploads of the group
+ * @param diskBytes the bound on what one write adds; 0 if the disk is full
  */
 @NullMarked
-public record Allowance(long heapBytes, long uploadBytes) {
+public record Allowance(long heapBytes, long uploadBytes, long diskBytes) {
   /** An allowance under which only the group's own limits apply. */
   public static final Allowance UNLIMITED = new Allowance(Long.MAX_VALUE, Long.MAX_VALUE);
 
+  public Allowance(long heapBytes, long uploadBytes) {
+    this(heapBytes, uploadBytes, Long.MAX_VALUE);
+  }
+
+  public Allowance withDisk(long bytes) {
+    return new Allowance(heapBytes, uploadBytes, bytes);
+  }
+
+  /** Without a bound on the disk, this is the format of the cluster versions before 11. */
   byte[] encode() {
-    return ByteBuffer.allocate(2 * Long.BYTES).putLong(heapBytes).putLong(uploadBytes).array();
+    boolean boundsDisk = diskBytes != Long.MAX_VALUE;
+    ByteBuffer to = ByteBuffer.allocate((boundsDisk ? 3 : 2) * Long.BYTES);
+    to.putLong(heapBytes).putLong(uploadBytes);
+    return (boundsDisk ? to.putLong(diskBytes) : to).array();
   }
 
   public static Allowance read(ByteBuffer from) {
-    return new Allowance(from.getLong(), from.getLong());
+    return new Allowance(
+        from.getLong(), from.getLong(), from.hasRemaining() ? from.getLong() : Long.MAX_VALUE);
   }
 }

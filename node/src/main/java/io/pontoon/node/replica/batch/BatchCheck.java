@@ -5,6 +5,9 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.DiskCheck;
+import io.pontoon.node.command.DiskEffect;
+import io.pontoon.node.store.Keyspace;
 import org.jspecify.annotations.NullMarked;
 
 /** Examines a batch before it enters the log. Owned by the replica's lane. */
@@ -64,6 +67,25 @@ public final class BatchCheck {
     }
     checked.forget();
     return grows;
+  }
+
+  /** What a batch does to the disk. Its reads do not count, and copying a large value adds it. */
+  public DiskEffect diskEffect(EncodedCommands commands, Keyspace keyspace) {
+    DiskEffect all = null;
+    int at = commands.from();
+    for (int i = 0; i < commands.count(); i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), checked);
+      if (spec.isWrite()) {
+        DiskEffect effect =
+            DiskCheck.addedBytes(keyspace, spec, checked) > DiskCheck.SMALL_BYTES
+                ? DiskEffect.ADDS
+                : DiskEffect.of(spec, checked);
+        all = all == null ? effect : all.and(effect);
+      }
+    }
+    checked.forget();
+    return all == null ? DiskEffect.FREES : all;
   }
 
   /** Whether the command, or a command nested in it, may need more memory. */

@@ -20,6 +20,8 @@ import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.BatchOutcomes;
 import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.LargeCommand;
 import io.pontoon.node.command.Limits;
@@ -636,6 +638,9 @@ final class BatchExecutor {
         && !ScriptRequest.is(spec)) {
       execution.beginRefused(spec, now, seed);
       reply.error(outOfMemory(spec));
+    } else if (DiskCheck.refuses(execution, spec, execution.args(), false)) {
+      execution.beginRefused(spec, now, seed);
+      reply.error(DiskEffect.DISK_FULL);
     } else if (!accounting.hasRoom(spec)) {
       execution.beginRefused(spec, now, seed);
       reply.error(ReplyAccounting.TOO_MUCH);

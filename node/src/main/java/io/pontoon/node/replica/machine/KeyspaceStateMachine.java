@@ -7,6 +7,7 @@ import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.CallRecorder;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.ScriptEffects;
@@ -172,6 +173,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public boolean grows(EncodedCommands commands) {
     return batchCheck.grows(commands);
+  }
+
+  @Override
+  public DiskEffect diskEffect(EncodedCommands commands) {
+    return batchCheck.diskEffect(commands, keyspace);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.pontoon.node.replica.machine;
 
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.replica.batch.BatchOrigin;
@@ -31,6 +32,11 @@ public interface StateMachine {
 
   /** Whether any of these commands, which were checked, may make the state larger. */
   boolean grows(EncodedCommands commands);
+
+  /** What these commands, which were checked, do to the disk. */
+  default DiskEffect diskEffect(EncodedCommands commands) {
+    return DiskEffect.FREES;
+  }
 
   /**
    * Applies one entry.

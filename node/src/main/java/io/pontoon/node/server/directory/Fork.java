@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class Fork {
   private static final Logger log = LoggerFactory.getLogger(Fork.class);
-  private static final String FILE = "fork";
+  static final String FILE = "fork";
   private static final String REMEDY =
       "To make the copies a cluster of their own, start each with 'pontoon node --cluster.fork"
           + " NAME', and give its routers the same flag";

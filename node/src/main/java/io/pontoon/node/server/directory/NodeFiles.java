@@ -7,6 +7,9 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.ring.HashRing;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.lane.tier.ColdDirectory;
+import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.wal.Wal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,6 +30,7 @@ public final class NodeFiles {
   private static final String MAP = "cluster-map";
   private static final String STORES = "stores";
   private static final String LOG = "wal";
+  private static final String FRESH = ".new";
   private static final int SIZE_MAX = 64 << 20;
 
   private final Disk disk;
@@ -73,7 +78,7 @@ public final class NodeFiles {
    */
   public Identity claim(String cluster, int node, Randomness randomness) throws IOException {
     Identity found = identity();
-    boolean hasLog = !disk.directory(LOG).list().isEmpty();
+    boolean hasLog = disk.directory(LOG).list().stream().anyMatch(name -> !name.startsWith("."));
     if (found == null) {
       if (hasLog) {
         throw new IOException(
@@ -139,6 +144,30 @@ public final class NodeFiles {
               + " and run 'pontoon migrate --data-dir "
               + directory
               + "' (for a local cluster: 'pontoon migrate --dir DIR')");
+    }
+  }
+
+  /** Deletes the files that a node has made in this directory, and no others. */
+  public void wipe() throws IOException {
+    deleteIn("snapshots", SnapshotStore::isOwn);
+    deleteIn(LOG, Wal::isOwn);
+    deleteIn(ColdDirectory.NAME, ColdDirectory::isOwn);
+    for (String name :
+        List.of(
+            IDENTITY, MAP, STORES, Refill.FILE, Fork.FILE, OldCopyCheck.RUNS, OldCopyCheck.MARKS)) {
+      disk.delete(name);
+      disk.delete(name + FRESH);
+    }
+    disk.syncDirectory();
+  }
+
+  private void deleteIn(String name, Predicate<String> isOwn) throws IOException {
+    if (disk.mayHaveDirectory(name)) {
+      Disk directory = disk.directory(name);
+      for (String file : directory.list().stream().filter(isOwn).toList()) {
+        directory.delete(file);
+      }
+      directory.syncDirectory();
     }
   }
 
@@ -226,7 +255,7 @@ public final class NodeFiles {
   }
 
   private void write(String name, byte[] bytes) throws IOException {
-    String fresh = name + ".new";
+    String fresh = name + FRESH;
     try (DiskFile file = disk.open(fresh)) {
       file.truncate(0);
       file.write(

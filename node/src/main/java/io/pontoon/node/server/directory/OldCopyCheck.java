@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class OldCopyCheck {
   private static final Logger log = LoggerFactory.getLogger(OldCopyCheck.class);
-  private static final String RUNS = "runs";
-  private static final String MARKS = "peer-marks";
+  static final String RUNS = "runs";
+  static final String MARKS = "peer-marks";
 
   private record PeerMarks(List<Mark> all) {}
 

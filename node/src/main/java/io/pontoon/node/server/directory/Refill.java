@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class Refill {
   private static final Logger log = LoggerFactory.getLogger(Refill.class);
-  private static final String FILE = "quarantine";
+  static final String FILE = "quarantine";
   private static final long PERIOD_NANOS = 500_000_000;
 
   /**

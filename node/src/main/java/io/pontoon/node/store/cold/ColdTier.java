@@ -1,6 +1,7 @@
 package io.pontoon.node.store.cold;
 
 import io.pontoon.node.store.memory.ColdFiles;
+import io.pontoon.node.store.memory.ColdReadError;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,6 +42,17 @@ public interface ColdTier {
 
   /** How many bytes a keyspace must move to files at once, after it has grown by {@code added}. */
   long owedBytes(long added);
+
+  /**
+   * Called before a keyspace grows further. It does not return while both the memory and the disk
+   * are exhausted, since the kernel would otherwise kill the process.
+   *
+   * @param unreportedBytes the keyspace's growth since its last {@link #report}
+   * @param fileBytes the disk space that it needs next
+   * @param mayWait false if its thread has other duties, and its owner bounds its growth
+   * @throws ColdReadError if the process must stop instead
+   */
+  default void awaitRoom(long unreportedBytes, long fileBytes, boolean mayWait) {}
 
   /** Whether idle values should go cold in the background. */
   boolean isShort();

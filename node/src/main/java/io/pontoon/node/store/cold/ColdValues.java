@@ -43,7 +43,8 @@ public final class ColdValues {
   private final int movableTypes;
   private final ColdPlaces places = new ColdPlaces();
   private final VerifiedPlaces verified = new VerifiedPlaces();
-  private final MappedCells mapped = new MappedCells(this::createOverflow);
+  private final MappedCells mapped = new MappedCells(this::createMapped);
+  private final LongConsumer awaitRoom;
 
   /** Indexed by the files' numbers; a deleted file's number is used again. */
   private final List<@Nullable ColdFile> files = new ArrayList<>(0);
@@ -58,8 +59,12 @@ public final class ColdValues {
   private long savedBytes;
   private long movableBytes;
 
-  /** {@code movableTypes} has a bit for the code of each type whose values may go cold. */
-  public ColdValues(ColdTier tier, Effort effort, int movableTypes) {
+  /**
+   * {@code movableTypes} has a bit for the code of each type whose values may go cold. {@code
+   * awaitRoom} is called with the size of each long cell, which goes to memory if it gets no file.
+   */
+  public ColdValues(ColdTier tier, Effort effort, int movableTypes, LongConsumer awaitRoom) {
+    this.awaitRoom = awaitRoom;
     this.tier = tier;
     this.effort = effort;
     this.valueBytesMin = tier.valueBytesMin();
@@ -306,6 +311,11 @@ public final class ColdValues {
   public ColdFiles.@Nullable File createOverflow(long bytes) {
     awaitDisk();
     return places.hasRoom(bytes) ? tier.files().create(bytes, true) : null;
+  }
+
+  private ColdFiles.@Nullable File createMapped(long bytes) {
+    awaitRoom.accept(bytes);
+    return createOverflow(bytes);
   }
 
   /** The long cells that are being written in files. They are not counted as stubs. */

@@ -25,7 +25,7 @@ final class NodeFitnessTest {
   private static NodeFitness fitness(Clock clock, WarmUp warmUp) {
     MemoryLimit memory = new MemoryLimit(1, 0, EvictionPolicy.NOEVICTION, 5);
     return new NodeFitness(
-        new DiskSpace(1 << 30, 1 << 20), new SyncTimes(clock), memory, () -> 0, warmUp);
+        new DiskSpace(1 << 30, 1 << 20, 1L << 40), new SyncTimes(clock), memory, () -> 0, warmUp);
   }
 
   @Test

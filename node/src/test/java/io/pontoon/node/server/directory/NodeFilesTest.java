@@ -1,6 +1,7 @@
 package io.pontoon.node.server.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,9 +10,12 @@ import io.pontoon.common.env.DiskFile;
 import io.pontoon.common.env.Randomness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +38,30 @@ class NodeFilesTest {
   @AfterEach
   void close() throws IOException {
     disk.close();
+  }
+
+  @Test
+  void aWipeLeavesTheFilesOfOthers() throws IOException {
+    files.claim("c", 1, DRAWN);
+    List<String> foreign =
+        List.of(
+            "dump.rdb", "wal/.DS_Store", "snapshots/a.written.part", "cold/.keep", "mine/1.values");
+    List<String> own =
+        List.of(
+            "runs",
+            "wal/" + "1".repeat(19) + ".wal",
+            "wal/spare-3",
+            "cold/1.values",
+            "snapshots/%010d-%019d-%019d.snapshot".formatted(1, 2, 3));
+    for (String name : Stream.concat(foreign.stream(), own.stream()).toList()) {
+      Files.createDirectories(directory.resolve(name).getParent());
+      Files.writeString(directory.resolve(name), "x");
+    }
+    files.wipe();
+
+    foreign.forEach(name -> assertTrue(Files.exists(directory.resolve(name)), name));
+    own.forEach(name -> assertFalse(Files.exists(directory.resolve(name)), name));
+    assertEquals(2, files.claim("c", 2, DRAWN).node());
   }
 
   private void write(Disk where, String name, byte[] bytes) throws IOException {

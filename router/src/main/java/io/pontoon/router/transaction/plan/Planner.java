@@ -96,6 +96,7 @@ public final class Planner {
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
     // The destination of RENAME or SMOVE gets a command that would be refused on its own.
     int allowed = spec.isWrite() && !spec.denyOom() ? CommandCodec.ALLOW_OOM : 0;
+    allowed |= spec.across() == Across.MOVE_ELEMENT ? CommandCodec.ALLOW_FULL_DISK : 0;
     LinkedCommands.run(callsWith(flags | allowed), spec, args, isReplyUsed, then);
   }
 

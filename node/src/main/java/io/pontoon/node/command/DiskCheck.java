@@ -1,0 +1,163 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.WriteSize;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.index.ValueType;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Refuses the writes for which a log entry's leader had no disk space. The entry states that space,
+ * so all replicas refuse the same writes.
+ *
+ * <p>The size of an entry bounds what most commands add. The others copy a value or pad a string,
+ * and the values that they name bound what they add.
+ */
+@NullMarked
+public final class DiskCheck {
+  /** What a write may copy or pad even on a full disk; the disk's reserve covers it. */
+  public static final long SMALL_BYTES = 1 << 20;
+
+  private static final long STRING_BYTES_MAX = 512 << 20;
+
+  /** More than any disk holds, and small enough for sums not to overflow. */
+  private static final long COPIED_BYTES_MAX = 1L << 44;
+
+  private static final int SAMPLED_PAGES = 256;
+  private static final CommandTable TABLE = CommandTable.standard();
+  private static final CompoundCommand COMPOUND = new CompoundCommand(TABLE);
+
+  /** The rows that rename a key. A large value is copied if its slot changes. */
+  private static final BitSet RENAMES = rows("rename", "renamenx", "move");
+
+  private static final BitSet PADS = rows("setrange", "setbit", "bitfield");
+
+  private final Keyspace keyspace;
+
+  /** The sizes that the earlier commands of a transaction may give their keys. */
+  private final Map<ByteBuffer, Long> sizes = new LinkedHashMap<>();
+
+  private DiskCheck(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  private static BitSet rows(String... names) {
+    BitSet ids = new BitSet();
+    Arrays.stream(names).forEach(name -> ids.set(TABLE.find(name).id()));
+    return ids;
+  }
+
+  /**
+   * Whether the current entry has no room for a command.
+   *
+   * @param mayAdd whether it may add its own arguments even to a full disk, as the calls of a
+   *     script that has begun to write may
+   */
+  public static boolean refuses(Execution x, CommandSpec spec, Args args, boolean mayAdd) {
+    long room = x.settings().diskRoom();
+    if (room == Long.MAX_VALUE || !spec.isWrite()) {
+      return false;
+    }
+    return (room == 0 && !mayAdd && DiskEffect.of(spec, args) == DiskEffect.ADDS)
+        || addedBytes(x.keyspace, spec, args) > Math.max(room, SMALL_BYTES);
+  }
+
+  /** About the most that a command adds beyond its arguments. It is the same on all replicas. */
+  public static long addedBytes(Keyspace keyspace, CommandSpec spec, Args args) {
+    return mayExpand(spec, args) ? new DiskCheck(keyspace).added(spec, args, false) : 0;
+  }
+
+  private static boolean mayExpand(CommandSpec spec, Args args) {
+    if (!spec.isInternal() || !COMPOUND.is(spec)) {
+      return expands(spec);
+    }
+    for (int i = COMPOUND.firstCommand(args); i < args.count(); i++) {
+      CommandSpec row = COMPOUND.command(args, i);
+      if (expands(row) || COMPOUND.isTransaction(row)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean expands(CommandSpec spec) {
+    return RENAMES.get(spec.id()) || PADS.get(spec.id()) || spec.has(Trait.COPIES);
+  }
+
+  private long added(CommandSpec spec, Args args, boolean isNested) {
+    if (COMPOUND.is(spec)) {
+      long sum = 0;
+      for (int i = COMPOUND.firstCommand(args); i < args.count(); i++) {
+        CommandSpec row = COMPOUND.command(args, i);
+        if (expands(row) || COMPOUND.isTransaction(row)) {
+          sum += added(row, CompoundCommand.held(args, i), true);
+        }
+      }
+      return sum;
+    } else if (!spec.hasKeys() || !spec.accepts(args.count())) {
+      return 0;
+    } else if (PADS.get(spec.id())) {
+      long extent = WriteSize.extent(spec, args);
+      if (extent > STRING_BYTES_MAX) {
+        return 0; // The command gives its own error.
+      }
+      long before = size(args, 0);
+      sizes.put(key(args, 0), Math.max(before, extent));
+      return Math.max(0, extent - before);
+    }
+    return copied(spec, args, isNested);
+  }
+
+  private long copied(CommandSpec spec, Args args, boolean isNested) {
+    long bytes = 0;
+    int destination = -1;
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      if (keys.spec().flags().contains("OW")) {
+        destination = keys.index();
+      } else {
+        bytes = Math.min(bytes + size(args, keys.index()), COPIED_BYTES_MAX);
+      }
+    }
+    if (destination < 0) {
+      return RENAMES.get(spec.id()) ? bytes : 0;
+    }
+    sizes.put(key(args, destination), bytes);
+    return RENAMES.get(spec.id()) && keepsPages(args) && !isNested ? 0 : bytes;
+  }
+
+  private boolean keepsPages(Args args) {
+    long entry = find(args, 0);
+    return entry != Keyspace.ABSENT
+        && Pages.isPaged(keyspace, entry)
+        && keyspace.rules().slot(args.bytes(0)) == keyspace.rules().slot(args.bytes(1));
+  }
+
+  private long size(Args args, int i) {
+    Long expected = sizes.get(key(args, i));
+    if (expected != null) {
+      return expected;
+    }
+    long entry = find(args, i);
+    return entry == Keyspace.ABSENT ? 0 : keyspace.memory().usedBytes(entry, SAMPLED_PAGES);
+  }
+
+  private long find(Args args, int i) {
+    return keyspace.findEntry(ValueType.STRING, args.array(), args.offset(i), args.length(i));
+  }
+
+  private static ByteBuffer key(Args args, int i) {
+    return ByteBuffer.wrap(args.array(), args.offset(i), args.length(i));
+  }
+}

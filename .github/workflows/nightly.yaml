@@ -32,9 +32,11 @@ jobs:
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/install --long
-      - if: matrix.part == 'network' # it creates network namespaces
-        run: sudo -E env "PATH=$PATH" ops/long-tests network
-      - if: matrix.part != 'network'
+      - if: matrix.part == 'network' || matrix.part == 'full-disk' # they create namespaces, or mount volumes
+        run: sudo -E env "PATH=$PATH" ops/long-tests "$PART"
+        env:
+          PART: ${{ matrix.part }}
+      - if: matrix.part != 'network' && matrix.part != 'full-disk'
         run: ops/long-tests "$PART"
         env:
           PART: ${{ matrix.part }}

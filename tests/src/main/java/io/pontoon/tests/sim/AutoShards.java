@@ -34,7 +34,8 @@ final class AutoShards {
           FaultKind.UPGRADE,
           FaultKind.USERS,
           FaultKind.MESSAGES,
-          FaultKind.TIERING);
+          FaultKind.TIERING,
+          FaultKind.SMALL_DISKS);
 
   private AutoShards() {}
 

@@ -148,7 +148,7 @@ public final class Nemesis {
           members.strike(fault, chance);
       case VOLATILE_EVICTION, ALLKEYS_EVICTION, OUT_OF_MEMORY -> memory.strike(fault, chance);
       case MAXMEMORY, ARCHIVE, SEARCH, UPGRADE, USERS, MESSAGES -> {} // See WorldClients.
-      case TIERING, OUTAGES -> {} // See SimTiering and AvailabilityCheck.
+      case TIERING, OUTAGES, SMALL_DISKS -> {} // See SimTiering, AvailabilityCheck and SmallDisks.
       case BAD_LINK -> network.shapes().strike(fault, mostlyTarget(chance), any(chance), chance);
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);

@@ -215,7 +215,8 @@ public record Plan(
 
   /** The kinds of tiering are left out, so that a seed has the same other faults with them. */
   private static List<Fault> otherFaults(Settings settings, SimRandom random, long safety) {
-    Set<FaultKind> kinds = EnumSet.complementOf(EnumSet.of(FaultKind.TIERING));
+    Set<FaultKind> kinds =
+        EnumSet.complementOf(EnumSet.of(FaultKind.TIERING, FaultKind.SMALL_DISKS));
     kinds.removeAll(FaultKind.ofColdFiles());
     kinds.retainAll(settings.faults());
     if (settings.pipelines() != ConnectionOrder.NONE) {

@@ -38,6 +38,7 @@ public final class SimTiering {
   private boolean isDamaged;
   private boolean isInspected;
   private boolean hadGarbage;
+  private boolean keepsMemory;
 
   SimTiering(SimWorld world, SimNode node, SimRandom random) {
     this.world = world;
@@ -49,11 +50,16 @@ public final class SimTiering {
     return world.plan().has(FaultKind.TIERING);
   }
 
+  /** From now on the node starts with the limits of its own settings. */
+  void keepMemory() {
+    keepsMemory = true;
+  }
+
   /** The settings for the node's next start. By default, few worlds would last until a checksum. */
   NodeConfig draw(NodeConfig config) {
     isDamaged = false;
     hadGarbage = false;
-    if (!isDrawn()) {
+    if (!isDrawn() || keepsMemory) {
       return config;
     }
     NodeConfig checked =
@@ -67,14 +73,14 @@ public final class SimTiering {
 
   /** Lowers a drawn node's limits, so that short values go cold, and commands overflow. */
   TierLimits lower(TierLimits limits) {
-    if (!isDrawn()) {
+    if (!isDrawn() && !keepsMemory) {
       return limits;
     }
     TierLimits lowered =
         new TierLimits(
             limits.memoryMax(),
             limits.dataMax(),
-            random.magnitude(16 << 10, 512 << 10),
+            Math.min(limits.hotMax(), random.magnitude(16 << 10, 512 << 10)),
             (int) random.magnitude(1, SHORTEST_COLD_MAX),
             random.magnitude(4 << 10, 64 << 10));
     world.say(() -> node + " has " + lowered);

@@ -111,6 +111,9 @@
  *       cold, commands overflow into files, and files are collected. The other faults of its disk
  *       apply to those files too.
  *   <li>{@code cold-rot}, {@code cold-read-failure}: Bits flip in cold files, or their reads fail.
+ *   <li>{@code small-disks}: After the history, nodes get small disks and small memory. A client
+ *       fills them while nodes are killed and slots move, and then deletes all keys, after which
+ *       the cluster must take writes again.
  *   <li>{@code clock-beyond}: Clocks break their assumption, so stale {@code STRONG} reads are
  *       expected.
  * </ul>

@@ -12,6 +12,7 @@ final class DiskState {
   int life;
   boolean locked;
   long capacity = Long.MAX_VALUE;
+  long size = Long.MAX_VALUE;
   long opsUntilFailure = Long.MAX_VALUE;
   boolean lies;
   boolean failSyncs;

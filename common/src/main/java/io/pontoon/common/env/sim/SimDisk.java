@@ -135,6 +135,12 @@ public final class SimDisk implements Disk {
     world.capacity = bytes;
   }
 
+  /** As {@link #limit}, but neither a crash nor {@link #heal} lifts it. */
+  public void resize(long bytes) {
+    world.size = bytes;
+    world.capacity = bytes;
+  }
+
   /** Bytes that all files together take. */
   public long used() {
     return used(world);
@@ -154,7 +160,7 @@ public final class SimDisk implements Disk {
     world.failSyncs = false;
     world.failWrites = false;
     world.failReads = false;
-    world.capacity = Long.MAX_VALUE;
+    world.capacity = world.size;
   }
 
   public long syncs() {

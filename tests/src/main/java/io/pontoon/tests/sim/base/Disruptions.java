@@ -18,7 +18,7 @@ public final class Disruptions {
           "lag,duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
               + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search,"
               + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages,full-buffers,"
-              + "tiering");
+              + "tiering,small-disks");
 
   /**
    * Faults that count as a disruption only if they end a process. The disruption is recorded when

@@ -144,7 +144,9 @@ public enum FaultKind {
   /** Bits flip in a node's cold files. Needs {@link #TIERING}. */
   COLD_ROT,
   /** A node's reads of its cold files fail. Needs {@link #TIERING}. */
-  COLD_READ_FAILURE;
+  COLD_READ_FAILURE,
+  /** At the end, small disks and small memory are filled, and deleting must free them. */
+  SMALL_DISKS;
 
   /** The faults that only cold files can have. */
   public static Set<FaultKind> ofColdFiles() {
@@ -164,7 +166,7 @@ public enum FaultKind {
 
   /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
-    EnumSet<FaultKind> named = EnumSet.range(AUTO_SHARDS, COLD_READ_FAILURE);
+    EnumSet<FaultKind> named = EnumSet.range(AUTO_SHARDS, SMALL_DISKS);
     named.addAll(List.of(CLOCK_BEYOND, LYING_DISK));
     return EnumSet.complementOf(named);
   }

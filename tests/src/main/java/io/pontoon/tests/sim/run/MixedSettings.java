@@ -83,6 +83,7 @@ public final class MixedSettings {
     add(faults, FaultKind.TIERING, 0.6, random);
     if (faults.contains(FaultKind.TIERING) && faults.containsAll(FaultKind.borne())) {
       FaultKind.ofColdFiles().forEach(kind -> add(faults, kind, 0.35, random));
+      add(faults, FaultKind.SMALL_DISKS, 0.4, random);
     }
   }
 

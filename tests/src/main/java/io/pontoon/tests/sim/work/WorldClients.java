@@ -7,6 +7,7 @@ import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.RollingUpgrade;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.SmallDisks;
 import io.pontoon.tests.sim.TierAudit;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.archive.ArchiveWork;
@@ -191,6 +192,10 @@ public final class WorldClients {
     if (generated != null) {
       everyClient().forEach(SimClient::hangUp);
       generated.finish();
+    }
+    if (plan.has(FaultKind.SMALL_DISKS)) {
+      everyClient().forEach(SimClient::hangUp);
+      new SmallDisks(world, workload).check();
     }
     if (plan.has(FaultKind.TIERING)) {
       everyClient().forEach(SimClient::hangUp);

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.TestSeed;
@@ -66,6 +67,13 @@ final class MixedWorldsTest {
   }
 
   @Test
+  void deletingAllKeysFreesSmallDisks() {
+    for (long seed = 1; seed <= 2; seed++) {
+      assertNull(Simulation.run(seed, "kill,slots,small-disks", 2), "seed " + seed);
+    }
+  }
+
+  @Test
   void aThirdOfTheWorldsAreTheDefaultClusterAndASeventhHaveOnlyPlacement() {
     List<Settings> drawn =
         LongStream.range(0, 600).mapToObj(seed -> MixedSettings.draw(seed, SECONDS)).toList();
@@ -94,6 +102,7 @@ final class MixedWorldsTest {
             "tiering",
             "cold-rot",
             "cold-read-failure",
+            "small-disks",
             "--levels",
             "--clients-of-nodes",
             "scripts",

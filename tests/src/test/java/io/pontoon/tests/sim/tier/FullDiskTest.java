@@ -1,0 +1,156 @@
+package io.pontoon.tests.sim.tier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A cluster whose own backlog has filled its disks admits commands by their effect. */
+@Tag("long")
+@NullMarked
+final class FullDiskTest extends TierScenario {
+  private static final String MISCONF = "-MISCONF";
+  private static final long DISK_BYTES = 40 << 20;
+
+  private int jobs;
+
+  /** Pushes jobs until the disks stay full. */
+  private void fillQueue(String queue) {
+    for (int refusals = 0; refusals < 4; ) {
+      assertTrue(jobs < DISK_BYTES / VALUE_BYTES, "the disks are never full");
+      List<String> replies = callEach(0, 50, i -> "RPUSH " + queue + " " + value(i));
+      List<String> errors = replies.stream().filter(reply -> reply.startsWith("-")).toList();
+      errors.forEach(error -> assertStarts(MISCONF, error));
+      jobs += replies.size() - errors.size();
+      refusals = errors.size() == replies.size() ? refusals + 1 : 0;
+      pass(errors.isEmpty() ? 0 : SECOND);
+    }
+  }
+
+  private void startSmall() {
+    startTiered(2);
+    world.nodes().forEach(node -> node.disk().resize(DISK_BYTES));
+    world.nodes().forEach(node -> node.restartWith(config -> config));
+    await("a write", () -> call("SET first 1").equals("+OK"));
+  }
+
+  private List<String> pipeline(String line) {
+    return awaitAll(send(client(), router(2), line));
+  }
+
+  @Test
+  void deletionsOfAnySizeWorkBesideRefusedWrites() {
+    startSmall();
+    String queue = key(1);
+    String name = "{" + queue + "}" + "n".repeat(40);
+    checkEach(0, 1_500, i -> "SET " + name + i + " 1", _ -> "+OK");
+    fillQueue(queue);
+
+    check("DEL " + names(name, 0, " "), ":500");
+    assertEquals(Collections.nCopies(500, ":1"), pipeline("DEL " + names(name, 500, "; DEL ")));
+    List<String> block = pipeline("MULTI; UNLINK " + names(name, 1_000, "; UNLINK ") + "; EXEC");
+    assertEquals(Collections.nCopies(500, ":1").toString(), block.getLast());
+    List<String> mixed = pipeline("RPUSH %1$s job; RPOP %1$s; RPUSH %1$s job".formatted(queue));
+    assertStarts(MISCONF, mixed.getFirst());
+    assertStarts("$", mixed.get(1));
+    assertStarts(MISCONF, mixed.getLast());
+    check("LLEN " + queue, ":" + (jobs - 1));
+
+    check("FLUSHALL", "+OK");
+    await("room", () -> call("SET another value").equals("+OK"));
+    audit();
+  }
+
+  private static String names(String name, int from, String separator) {
+    return IntStream.range(from, from + 500)
+        .mapToObj(i -> name + i)
+        .collect(Collectors.joining(separator));
+  }
+
+  @Test
+  void aLargeValueIsNotCopied() {
+    startSmall();
+    String queue = key(1);
+    String other = key(1);
+    String small = key(1);
+    check("SET " + small + " 1", "+OK");
+    fillQueue(queue);
+
+    String rename = "RENAME " + queue + " " + other;
+    assertStarts(MISCONF, call(rename));
+    assertStarts(MISCONF, call("RENAME " + queue + " " + key(2)));
+    assertStarts(MISCONF, call("MULTI; " + rename + "; EXEC"));
+    assertStarts(MISCONF, pipeline("DEL " + other + "; " + rename).getLast());
+    for (String copy : List.of("rename", "copy")) {
+      String script = "redis.call('del',KEYS[2]) return redis.call(ARGV[1],KEYS[1],KEYS[2])";
+      assertStarts(MISCONF, call(eval(script, "2 " + queue + " " + other + " " + copy)));
+    }
+    check("LLEN " + queue, ":" + jobs);
+    check("RENAME " + small + " " + other, "+OK");
+    check("RENAME " + queue + " {" + queue + "}old", "+OK");
+    audit();
+  }
+
+  @Test
+  void aTransactionThatWouldOutgrowTheDiskIsRefusedBeforeThatIsFull() {
+    startSmall();
+    String queue = key(1);
+    checkEach(0, 500, i -> "RPUSH " + queue + " " + value(i), i -> ":" + (i + 1));
+    String copy = "COPY " + queue + " {" + queue + "}";
+
+    String copies =
+        IntStream.range(0, 30).mapToObj(i -> copy + i).collect(Collectors.joining("; "));
+    assertStarts(MISCONF, call("MULTI; " + copies + "; EXEC"));
+    assertStarts(MISCONF, call("SETRANGE " + key(1) + " " + DISK_BYTES + " x"));
+    check(copy + 0, ":1");
+    audit();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void workersMoveAndFinishJobsAfterARestart(int groupOfActive) {
+    startSmall();
+    String queue = key(1);
+    String active = key(groupOfActive);
+    String keys = "3 " + queue + " " + active + " " + key(groupOfActive);
+    fillQueue(queue);
+    world.nodes().forEach(node -> node.restartWith(config -> config));
+    await("the restart", () -> call("LLEN " + queue).equals(":" + jobs));
+    pass(3 * SECOND);
+
+    assertStarts(MISCONF, call(eval("return redis.call('rpush',KEYS[1],KEYS[2])", keys)));
+    assertStarts("$", call("LMOVE " + queue + " " + active + " LEFT RIGHT"));
+    assertStarts("$", call("BRPOPLPUSH " + queue + " " + active + " 1"));
+    String take =
+        "local job=redis.call('rpoplpush',KEYS[1],KEYS[2]) redis.call('set',KEYS[3],1) return #job";
+    check(eval(take, keys), ":" + VALUE_BYTES);
+    check("LLEN " + active, ":3");
+    callEach(3, jobs, _ -> "RPOP " + queue)
+        .forEach(job -> assertEquals(VALUE_BYTES + 1, job.length()));
+    await("room", () -> call("SET another value").equals("+OK"));
+    audit();
+  }
+
+  /** Another program leaves less than the next snapshot needs, and then slightly more. */
+  @Test
+  void deletionsWorkWithAnyFreeSpace() {
+    startTiered(2);
+    String queue = key(1);
+    checkEach(0, 1_000, i -> "RPUSH " + queue + " " + value(i), i -> ":" + (i + 1));
+    pass(SECOND); // The WAL prepares its spare segments.
+    for (int step = 0; step < 32; step++) {
+      long free = step * (256L << 10);
+      world.nodes().forEach(node -> node.disk().limit(node.disk().used() + free));
+      pass(SECOND);
+      assertStarts("$" + step + "-", call("LPOP " + queue));
+    }
+  }
+}

@@ -260,6 +260,9 @@ public final class ClusterVersion {
   /** From here on an entry states its leader's disk space, and apply refuses what exceeds it. */
   public static final int DISK_ALLOWANCE = 11;
 
+  /** From here on an approximate trim of a stream obeys {@code stream-node-max-bytes}. */
+  public static final int STREAM_NODE_BYTES = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

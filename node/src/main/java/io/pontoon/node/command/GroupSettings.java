@@ -42,6 +42,7 @@ public final class GroupSettings {
   private boolean moduleTypes = true;
   private boolean followsRedis8 = true;
   private boolean followsVersion10 = true;
+  private boolean followsVersion11 = true;
 
   /** False until the first entry or snapshot, because only they tell what the cluster announces. */
   private boolean knowsRedisVersion;
@@ -98,6 +99,7 @@ public final class GroupSettings {
     moduleTypes = version >= ClusterVersion.MODULE_TYPES;
     followsRedis8 = version >= ClusterVersion.REDIS_8;
     followsVersion10(version >= ClusterVersion.UNIQUE_PAGE_IDS);
+    followsVersion11 = version >= ClusterVersion.STREAM_NODE_BYTES;
   }
 
   /**
@@ -152,6 +154,15 @@ public final class GroupSettings {
   public void followsVersion10(boolean follows) {
     followsVersion10 = follows;
     keyspace.uniquePageIds(follows);
+  }
+
+  /** As {@link #followsRedis8}, for the rules of cluster version 11. */
+  public boolean followsVersion11() {
+    return followsVersion11;
+  }
+
+  public void followsVersion11(boolean follows) {
+    followsVersion11 = follows;
   }
 
   /**
@@ -213,7 +224,7 @@ public final class GroupSettings {
 
   /** Applies settings from the log, unless newer ones came before them. */
   public void change(ClusterSettings next, Transactions transactions) {
-    if (next.revision() > newest.revision()) {
+    if (next.supersedes(newest)) {
       earlier.keySet().removeIf(id -> transactions.part(id) == null);
       transactions.parts().forEach(part -> earlier.putIfAbsent(part.id(), newest));
       newest = next;

@@ -45,6 +45,9 @@ public final class LargeCommand {
    */
   public static final int TRIED_AT_VERSION_10 = CommandCodec.FOLLOWS;
 
+  /** The same as {@link #TRIED_AT_VERSION_10}, for {@code GroupSettings.followsVersion11}. */
+  public static final int TRIED_AT_VERSION_11 = CommandCodec.NO_WAIT;
+
   /** The maximum key length. A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 

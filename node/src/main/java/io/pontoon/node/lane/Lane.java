@@ -509,7 +509,7 @@ public final class Lane implements ReplicaHost {
   }
 
   private void onMapChanged(LaneMessage.MapChanged changed) {
-    settings = changed.map().settings().ofGroups();
+    settings = changed.map().settings().ofGroups(changed.map().version());
     timer.slowFrom(changed.map().settings().slowLogNanos());
     archive.follow(changed.map());
 

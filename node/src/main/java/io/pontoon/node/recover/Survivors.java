@@ -73,7 +73,7 @@ public final class Survivors implements AutoCloseable {
   /** Writes the keys that the plan takes, and the options; returns the number of keys. */
   public long export(RecoveryPlan plan, RdbWriter to) throws IOException {
     long keys = 0;
-    ClusterSettings ofGroups = map().settings().ofGroups();
+    ClusterSettings ofGroups = map().settings().ofGroups(map().version());
     for (SurvivingGroup surviving : plan.groups()) {
       GroupInfo group = map().group(surviving.id());
       try (OfflineReplica replica = empty(group)) {

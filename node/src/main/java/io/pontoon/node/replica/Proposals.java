@@ -337,7 +337,7 @@ final class Proposals {
 
   /** Takes the groups' part of a map's settings. */
   void settings(ClusterSettings ofGroups) {
-    if (ofGroups.revision() > settings.revision()) {
+    if (ofGroups.supersedes(settings)) {
       settings = ofGroups;
       before = LONG_AGO;
     }

@@ -6,6 +6,8 @@ import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.StreamEntries;
 import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.encoding.StreamNodes;
+import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
@@ -533,6 +535,32 @@ public final class Streams {
       step = node;
     }
     return removable;
+  }
+
+  /** Like {@link #wholeSteps}, for nodes that are also limited by their bytes. */
+  public long wholeNodes(long count, long most) {
+    long allowed = Math.min(count, most);
+    if (allowed == 0 || allowed >= length()) {
+      return Math.min(allowed, length());
+    }
+    StreamNodes nodes = nodes(added() - length());
+    long[] seen = {0};
+    long[] removable = {0};
+    visit(
+        StreamId.MIN,
+        StreamId.MAX,
+        entry -> {
+          removable[0] = nodes.add(entry) ? seen[0] : removable[0];
+          return seen[0]++ < allowed;
+        });
+    keyspace.effort().spend(seen[0] * STEPS_OF_ENTRY);
+    return removable[0];
+  }
+
+  /** Begins to divide entries into Redis's nodes, after so many entries that are gone. */
+  public StreamNodes nodes(long removed) {
+    EncodingLimits limits = keyspace.encodings();
+    return new StreamNodes(limits.streamNodeEntries(), limits.streamNodeBytes(), removed);
   }
 
   // Between cell and pages.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.option.ClusterSettings;
 import java.nio.charset.StandardCharsets;
@@ -176,6 +177,35 @@ class GroupSettingsTest {
     group.configure(old);
     group.write("rpush k a b");
     assertEquals("quicklist", encoding());
+  }
+
+  private void addLongEntries(int count) {
+    IntStream.range(0, count).forEach(i -> group.write("xadd k * f " + "v".repeat(5000)));
+  }
+
+  @Test
+  void aTrimCountsBytesOnlyFromItsClusterVersion() {
+    group.clusterVersion(ClusterVersion.STREAM_NODE_BYTES - 1);
+    addLongEntries(8);
+    assertEquals(":0", group.write("xtrim k maxlen ~ 5"));
+    assertEquals("*1 :0", group.write(PartCommand.prepare(1, 0, "xtrim k maxlen ~ 5")));
+    group.clusterVersion(ClusterVersion.STREAM_NODE_BYTES);
+    group.write(PartCommand.commit(1));
+    assertEquals(":8", group.read("xlen k"));
+    assertEquals("*1 :3", group.write(PartCommand.prepare(2, 0, "xtrim k maxlen ~ 5")));
+    group.restore();
+    group.write(PartCommand.commit(2));
+    assertEquals(":5", group.read("xlen k"));
+  }
+
+  @Test
+  void anUpgradeGivesGroupsTheNodeBytesThatWereSetBefore() {
+    ClusterSettings all =
+        settings.with(Map.of("stream-node-max-bytes", "0")).with(Map.of("lfu-log-factor", "5"));
+    group.configure(all.ofGroups(ClusterVersion.STREAM_NODE_BYTES - 1));
+    group.configure(all.ofGroups(ClusterVersion.STREAM_NODE_BYTES));
+    addLongEntries(8);
+    assertEquals(":0", group.write("xtrim k maxlen ~ 5"));
   }
 
   @Test

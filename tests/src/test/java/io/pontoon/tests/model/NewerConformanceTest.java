@@ -88,6 +88,40 @@ class NewerConformanceTest {
     }
   }
 
+  /** The entries' sizes reach from those that fill nodes by count to those that fill one alone. */
+  @Test
+  void approximateTrimsRemoveTheSameNodes(Target target) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 2, target)) {
+      try {
+        for (String nodeBytes : List.of("4096", "700", "0")) {
+          pair.compare("CONFIG SET stream-node-max-bytes " + nodeBytes);
+          for (int size : List.of(3, 40, 200, 2000, 100_000)) {
+            compareTrims(pair, "s" + nodeBytes + ":" + size, size);
+          }
+        }
+      } finally {
+        pair.ours.client().ask("CONFIG", "SET", "stream-node-max-bytes", "4096");
+      }
+    }
+  }
+
+  private static void compareTrims(ServerPair pair, String key, int size) {
+    List<List<String>> commands = new ArrayList<>();
+    for (int i = 1; i <= (size > 2000 ? 12 : 260); i++) {
+      String id = (i / 3 * 70 + 1) + "-" + i;
+      String name = size > 3 && i % 7 == 0 ? "other" : "field";
+      String value = "v".repeat(size + (size > 3 ? i % 5 : 0));
+      commands.add(List.of("XADD", key, "MAXLEN", "~", "5", id, name, value, "n", "" + i * 31));
+      commands.add(List.of("XLEN", key));
+      commands.add(List.of("XADD", key + ":all", id, name, value));
+    }
+    pair.compare(commands);
+    pair.compare("XTRIM " + key + ":all MAXLEN ~ 0 LIMIT 3");
+    pair.compare("XTRIM " + key + ":all MINID ~ 3000");
+    pair.compare("XTRIM " + key + ":all MAXLEN ~ 2 LIMIT 120 DELREF");
+    pair.compare("XTRIM " + key + ":all MAXLEN ~ 0");
+  }
+
   @Test
   void arraysAndVectorSetsAnswerAlike(Target target) {
     compareArraysAndVectorSets(3, 1, 300, target);

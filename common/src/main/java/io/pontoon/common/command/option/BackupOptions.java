@@ -75,11 +75,16 @@ public final class BackupOptions {
     options.put(RedisVersion.OPTION, ClusterSettings.DEFAULTS.text(RedisVersion.OPTION));
     Stream.concat(
             ofRouter.values().stream()
-                .filter(value -> ofGroups.revision() == 0 || !isOfGroups(value)),
+                .filter(value -> ofGroups.revision() == 0 || !isOfGroups(value) || isNewToGroups(value)),
             ofGroups.values().stream())
         .filter(value -> isCarried(value.name()))
         .forEach(value -> options.put(value.name(), value.text()));
     return options;
+  }
+
+  /** The groups of an earlier release lack this option even if it was set. */
+  private static boolean isNewToGroups(ClusterSettings.Value value) {
+    return value.name().equals(ConfigOption.STREAM_NODE_BYTES);
   }
 
   private static boolean isOfGroups(ClusterSettings.Value value) {

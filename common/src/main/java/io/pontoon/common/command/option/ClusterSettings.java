@@ -1,5 +1,6 @@
 package io.pontoon.common.command.option;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.codec.WhenAbsent;
 import java.util.List;
 import java.util.Map;
@@ -55,12 +56,14 @@ public record ClusterSettings(long revision, List<Value> values) {
     return values.stream().anyMatch(value -> value.revision > since && names.contains(value.name));
   }
 
-  /** The part that groups have in their logs. */
-  public ClusterSettings ofGroups() {
+  /** The part that groups have in their logs at this cluster version. */
+  public ClusterSettings ofGroups(int clusterVersion) {
+    boolean hasNodeBytes = clusterVersion >= ClusterVersion.STREAM_NODE_BYTES;
     List<Value> part =
         values.stream()
             .filter(value -> ConfigOption.find(value.name) != null)
             .filter(value -> ConfigOption.find(value.name).scope() == ConfigOption.Scope.GROUPS)
+            .filter(value -> hasNodeBytes || !value.name.equals(ConfigOption.STREAM_NODE_BYTES))
             .toList();
     return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
   }
@@ -86,6 +89,15 @@ public record ClusterSettings(long revision, List<Value> values) {
         .mapToLong(Value::revision)
         .findFirst()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * Whether these settings of groups replace the others. An upgrade can add an option that was set
+   * long before, which leaves the revision as it is.
+   */
+  public boolean supersedes(ClusterSettings others) {
+    return revision > others.revision
+        || (revision == others.revision && values.size() > others.values.size());
   }
 
   /** These or the others, whichever have the later revision. */

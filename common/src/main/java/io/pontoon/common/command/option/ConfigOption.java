@@ -26,6 +26,9 @@ public record ConfigOption(
   /** Selects the forms of older key-value stores where they differ from the usual ones. */
   public static final String SEED_COMPAT = "seed-compat";
 
+  /** Groups have this option only from {@link ClusterVersion#STREAM_NODE_BYTES} on. */
+  public static final String STREAM_NODE_BYTES = "stream-node-max-bytes";
+
   /** The longest value, in bytes of UTF-8. */
   private static final int VALUE_MAX = 256;
 

@@ -286,6 +286,7 @@ public final class PreparedTransactions {
     flags |= x.settings().moduleTypes() ? LargeCommand.TRIED_WITH_MODULES : 0;
     flags |= x.settings().followsRedis8() ? LargeCommand.TRIED_AS_REDIS_8 : 0;
     flags |= x.settings().followsVersion10() ? LargeCommand.TRIED_AT_VERSION_10 : 0;
+    flags |= x.settings().followsVersion11() ? LargeCommand.TRIED_AT_VERSION_11 : 0;
     return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
@@ -392,6 +393,10 @@ public final class PreparedTransactions {
     x.settings()
         .followsVersion10(
             (CommandCodec.runFlags(command, 0) & LargeCommand.TRIED_AT_VERSION_10) != 0);
+    boolean followsVersion11 = x.settings().followsVersion11();
+    x.settings()
+        .followsVersion11(
+            (CommandCodec.runFlags(command, 0) & LargeCommand.TRIED_AT_VERSION_11) != 0);
 
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());
@@ -402,6 +407,7 @@ public final class PreparedTransactions {
     x.settings().moduleTypes(modules);
     x.settings().followsRedis8(followsRedis8);
     x.settings().followsVersion10(followsVersion10);
+    x.settings().followsVersion11(followsVersion11);
   }
 
   /**

@@ -179,6 +179,7 @@ public final class ValueCommands {
       on.settings().moduleTypes(x.settings().moduleTypes());
       on.settings().followsRedis8(x.settings().followsRedis8());
       on.settings().followsVersion10(x.settings().followsVersion10());
+      on.settings().followsVersion11(x.settings().followsVersion11());
       on.events(EventBuffer.recording(x.settings().current()));
       on.settings().streamLimits(x.settings().streamLimits());
       on.settings().redisVersion(x.settings().redisVersion());

@@ -6,6 +6,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.stream.StreamReferences.Policy;
 import io.pontoon.node.store.Streams;
 import io.pontoon.node.store.encoding.StreamId;
+import io.pontoon.node.store.encoding.StreamNodes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,9 @@ final class StreamTrim {
   private static final long LIMIT_NODES = 100;
 
   private final int nodeEntries;
+
+  /** Whether a node is limited by its bytes too. */
+  private final boolean countsBytes;
 
   private enum By {
     NOTHING,
@@ -35,7 +39,8 @@ final class StreamTrim {
   private Policy policy;
   private StreamIdempotence message;
 
-  private StreamTrim(int nodeEntries) {
+  private StreamTrim(int nodeEntries, boolean countsBytes) {
+    this.countsBytes = countsBytes;
     this.nodeEntries = nodeEntries;
   }
 
@@ -44,7 +49,7 @@ final class StreamTrim {
    * them, and there may be others.
    */
   static StreamTrim parse(Execution x, boolean adds) {
-    StreamTrim trim = new StreamTrim(x.keyspace.encodings().streamNodeEntries());
+    StreamTrim trim = new StreamTrim(x.keyspace.encodings().streamNodeEntries(), x.settings().followsVersion11());
     int i = 1;
     for (int next = i; i < x.args.count(); i = next) {
       next = trim.option(x, i, adds);
@@ -185,7 +190,7 @@ final class StreamTrim {
     }
     long count = by == By.ID ? stream.countBefore(least) : Math.max(0, stream.length() - lengthMax);
     if (!isExact) {
-      count = stream.wholeSteps(count, most);
+      count = countsBytes ? stream.wholeNodes(count, most) : stream.wholeSteps(count, most);
     }
     stream.removeFirst(count);
     return count;
@@ -203,7 +208,7 @@ final class StreamTrim {
     StreamId from = StreamId.MIN;
     boolean more = true;
     while (more && (by == By.ID || stream.length() > lengthMax)) {
-      List<StreamId> node = ids(stream, from, size);
+      List<StreamId> node = countsBytes ? nodeAt(stream, from, nodeEntries - size) : ids(stream, from, size);
       if (node.isEmpty() || before - stream.length() + node.size() > most) {
         break;
       }
@@ -221,6 +226,14 @@ final class StreamTrim {
       size = nodeEntries;
     }
     return before - stream.length();
+  }
+
+  /** The entries of the node that begins at {@code from}, of which so many are already gone. */
+  private static List<StreamId> nodeAt(Streams stream, StreamId from, long removed) {
+    StreamNodes nodes = stream.nodes(removed);
+    List<StreamId> ids = new ArrayList<>();
+    stream.visit(from, StreamId.MAX, entry -> !nodes.add(entry) && ids.add(entry.id()));
+    return ids;
   }
 
   private static List<StreamId> ids(Streams stream, StreamId from, long count) {

@@ -89,6 +89,9 @@ public final class LogPayload {
   /** The entry was proposed at cluster version 10 or later. */
   private static final byte VERSION_10 = 32;
 
+  /** The entry was proposed at cluster version 11 or later. */
+  private static final byte VERSION_11 = 64;
+
   private static final byte VERSION = 1;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -318,7 +321,8 @@ public final class LogPayload {
               ((version >= ClusterVersion.EXTENDED_COMMANDS ? EXTENDED_COMMANDS : 0)
                   | (version >= ClusterVersion.STABLE_WAITS ? STABLE_WAITS : 0)
                   | (version >= ClusterVersion.LOGGED_SESSION_LIMITS ? VERSION_9 : 0)
-                  | (version >= ClusterVersion.UNIQUE_PAGE_IDS ? VERSION_10 : 0));
+                  | (version >= ClusterVersion.UNIQUE_PAGE_IDS ? VERSION_10 : 0)
+                  | (version >= ClusterVersion.STREAM_NODE_BYTES ? VERSION_11 : 0));
     }
 
     /** Removes the section just added, which began at {@code begin}. */
@@ -403,7 +407,9 @@ public final class LogPayload {
 
     /** The cluster version whose rules apply. Version 7 has the rules of 6, and reads as 6. */
     public int clusterVersion() {
-      if ((payload[1] & VERSION_10) != 0) {
+      if ((payload[1] & VERSION_11) != 0) {
+        return ClusterVersion.STREAM_NODE_BYTES;
+      } else if ((payload[1] & VERSION_10) != 0) {
         return ClusterVersion.UNIQUE_PAGE_IDS;
       } else if ((payload[1] & VERSION_9) != 0) {
         return ClusterVersion.LOGGED_SESSION_LIMITS;

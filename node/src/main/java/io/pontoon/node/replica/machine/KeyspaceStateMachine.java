@@ -548,7 +548,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public boolean lacks(ClusterSettings ofGroups) {
-    return state.settings.revision() < ofGroups.revision();
+    return ofGroups.supersedes(state.settings.newest());
   }
 
   @Override

@@ -145,6 +145,26 @@ public final class StreamEntries {
     }
   }
 
+  /** The bytes that string {@code i} takes in a listpack of Redis. */
+  int listpackBytes(int i) {
+    int string = start(i);
+    int first = part[string] & 0xff;
+    return first == LONG || (first >= STRINGS && first < INTEGERS)
+        ? StreamNodes.stringBytes(length(i))
+        : StreamNodes.integerBytes(number(string));
+  }
+
+  /** A hash of the names of the fields, in their order. */
+  long namesHash() {
+    int from = names.count == 0 ? 0 : names.starts[0];
+    int to = names.count == 0 ? 0 : behind(names.starts[names.count - 1]);
+    long hash = 0;
+    for (int i = from; i < to; i++) {
+      hash = hash * 1_000_003 + part[i];
+    }
+    return hash;
+  }
+
   private int start(int i) {
     return i % 2 == 0 ? names.starts[i / 2] : values.starts[i / 2];
   }

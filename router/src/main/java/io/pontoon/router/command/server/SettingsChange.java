@@ -90,14 +90,15 @@ final class SettingsChange {
   /** {@code newest}: the meta group's revision when it was asked. */
   private void awaitMap(long found, long newest) {
     ClusterSettings settings = settings();
+    ClusterSettings ofGroups = settings.ofGroups(cluster.table().map().version());
     if (settings.revision() < newest || !settings.hasChanged(values.keySet(), found)) {
       cluster.mapIsStale();
       again(() -> awaitMap(found, newest));
     } else if (!values.keySet().stream()
         .allMatch(name -> settings.find(name).equals(Optional.of(values.get(name))))) {
       again(this::request); // another client's change came first
-    } else if (settings.ofGroups().hasChanged(values.keySet(), found)) {
-      awaitGroups(settings.ofGroups().revision());
+    } else if (ofGroups.hasChanged(values.keySet(), found)) {
+      awaitGroups(ofGroups.revision());
     } else {
       inForce();
     }

@@ -30,7 +30,7 @@ final class MirrorRulesTest implements RuleProof.Replica {
       zincrby sorted-set1 0.5 c > ZADD sorted-set1 1.5 c
       zremrangebyscore sorted-set1 -inf 1.5e+00 > ZREMRANGEBYSCORE sorted-set1 -inf 1.5e+00
       hincrby hash0 a 2 > HSET hash0 a 3
-      xadd stream0 MAXLEN ~ 10 200 status acked > XADD stream0 MAXLEN 21 200-0 status acked
+      xadd stream0 MAXLEN ~ 10 200 status acked > XADD stream0 MAXLEN 63 200-0 status acked
       xreadgroup GROUP g a COUNT 1 NOACK STREAMS stream1 > > XGROUP SETID stream1 g 6-1 ENTRIESREAD 6
       xgroup setid stream1 g $ > XGROUP SETID stream1 g 20-1 ENTRIESREAD -1
       xreadgroup GROUP g a STREAMS stream1 > >\s

@@ -101,7 +101,8 @@ public final class Router implements AutoCloseable {
             ByteBufAllocator.DEFAULT,
             loops.all(),
             AtomixMembership::join,
-            background);
+            background,
+            Runtime.getRuntime().maxMemory());
     core = new RouterCore(config, ports, this::port, node, clusterId::learn);
     core.health().certificateExpiry(tls::expiry);
     server =

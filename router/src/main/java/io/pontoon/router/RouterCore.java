@@ -24,6 +24,7 @@ import io.pontoon.router.client.ClientGateway;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.ClientSettings;
 import io.pontoon.router.cluster.group.ReadSettings;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.dispatch.Dispatcher;
 import io.pontoon.router.health.HealthMonitor;
 import io.pontoon.router.limit.Limiter;
@@ -157,7 +158,8 @@ public final class RouterCore {
         self,
         ClientSettings.of(
             config.get(RouterConfig.DEADLINE),
-            Math.toIntExact(config.get(RouterConfig.PIECE_BYTES))),
+            new LargeLimits(
+                Math.toIntExact(config.get(RouterConfig.PIECE_BYTES)), ports.heapBytes())),
         new ReadSettings(node, config.get(RouterConfig.ZONE), config.get(RouterConfig.HEDGE)),
         facts,
         ports.randomness(),

@@ -19,6 +19,7 @@ import java.util.function.IntFunction;
  * @param membership how it becomes a member of the cluster
  * @param background for what must not hold up a loop, such as hashing a password; one task at a
  *     time
+ * @param heapBytes the heap of which large commands and replies get a share
  */
 public record RouterPorts(
     Clock clock,
@@ -28,7 +29,21 @@ public record RouterPorts(
     ByteBufAllocator allocator,
     List<Scheduler> loops,
     Membership.Factory membership,
-    Executor background) {
+    Executor background,
+    long heapBytes) {
+  /** For a simulated router, whose behaviour must not depend on the heap of its JVM. */
+  public RouterPorts(
+      Clock clock,
+      Randomness randomness,
+      PeerNetwork network,
+      IntFunction<PeerNetwork> within,
+      ByteBufAllocator allocator,
+      List<Scheduler> loops,
+      Membership.Factory membership,
+      Executor background) {
+    this(clock, randomness, network, within, allocator, loops, membership, background, 2L << 30);
+  }
+
   public RouterPorts {
     loops = List.copyOf(loops);
   }

@@ -690,6 +690,12 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Times a long pipeline was paused to serve other clients"),
+  LARGE_HEAP_BYTES(
+      Of.ROUTER,
+      "pontoon_large_heap_bytes",
+      Kind.GAUGE,
+      "",
+      "Heap that is counted for large commands, and for replies that are long or wait for others"),
   CLIENT_BYTES_IN(
       Of.ROUTER,
       "pontoon_clients_received_bytes_total",

@@ -143,6 +143,9 @@ public final class Frame {
   /** From a node: one of its lanes will be silent for a while. Body: {@code PeerPauses.Pause}. */
   public static final byte PAUSE = 62;
 
+  /** From a router loop. Body: {@link LongReply.InlineLimit}. Since cluster version 11. */
+  public static final byte INLINE_LIMIT = 63;
+
   /** From the controller to every node, each second; empty body. Since cluster version 7. */
   public static final byte LOAD_REQUEST = 70;
 

@@ -4,8 +4,9 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The protocol for fetching a reply that is too long for one frame. The node holds the reply and
- * says so with {@code Signal.InPieces}; the router fetches it with {@link Frame#REPLY_FETCH}.
+ * The protocol for fetching a reply that is too long for one frame, or for the router's {@link
+ * InlineLimit}. The node holds the reply and says so with {@code Signal.InPieces}; the router
+ * fetches it with {@link Frame#REPLY_FETCH}.
  */
 @NullMarked
 public final class LongReply {
@@ -20,7 +21,21 @@ public final class LongReply {
    */
   public static final int GONE = -1;
 
+  /** The error for a read whose reply its node cannot hold. */
+  public static final String NO_ROOM =
+      "BUSY unfetched large replies take as much memory as a node's heap (-Xmx); not executed, try"
+          + " again";
+
   private LongReply() {}
+
+  /**
+   * The reply bytes that each lane may send unasked on this connection in one cycle. The lane holds
+   * further replies for the router to fetch, unless they are short.
+   */
+  public record InlineLimit(int bytes) {
+    /** The limit of a new connection. */
+    public static final int NONE = Integer.MAX_VALUE;
+  }
 
   /** The body of a {@link Frame#REPLY_FETCH}. */
   public record Fetch(int group, long id, int offset, int count) {

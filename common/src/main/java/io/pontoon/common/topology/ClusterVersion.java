@@ -263,6 +263,9 @@ public final class ClusterVersion {
   /** From here on an approximate trim of a stream obeys {@code stream-node-max-bytes}. */
   public static final int STREAM_NODE_BYTES = 11;
 
+  /** From here on a router limits the replies that nodes send it unasked. */
+  public static final int INLINE_LIMITS = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

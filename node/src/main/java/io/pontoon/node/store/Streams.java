@@ -2,12 +2,12 @@ package io.pontoon.node.store;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.StreamEntries;
 import io.pontoon.node.store.encoding.StreamId;
 import io.pontoon.node.store.encoding.StreamNodes;
-import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.topology.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.IntStream;

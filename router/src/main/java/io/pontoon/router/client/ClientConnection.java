@@ -453,6 +453,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (!closed) {
+      output.count();
+    }
     loop.wake();
   }
 

@@ -159,6 +159,7 @@ public final class ClientGateway {
       Randomness randomness,
       CommandDispatcher.Factory dispatchers,
       Consumer<ClusterClient> onMap) {
+    metrics.gauge(MetricName.LARGE_HEAP_BYTES, settings.large()::countedBytes);
     clients.numberFor(self.id());
     for (int i = 0; i < loopList.size(); i++) {
       RouterLoop loop = loopList.get(i);

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespReader;
 import io.pontoon.common.resp.RespReader.Outcome;
-import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;

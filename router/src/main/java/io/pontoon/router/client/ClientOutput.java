@@ -1,11 +1,11 @@
 package io.pontoon.router.client;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.pontoon.common.protocol.LongReply;
-import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ReplySlices;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Pushes;
 import io.pontoon.router.request.ReplyQueue;
@@ -26,15 +26,22 @@ final class ClientOutput {
   private final Runnable drained;
 
   /**
-   * Long replies, each in its own array on the heap, and what follows them. They go to the socket
-   * piece by piece, as it takes them.
+   * Long replies, which stay on the heap, and what follows them. They go to the socket piece by
+   * piece, as it takes them.
    */
-  private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(0);
+  private final ArrayDeque<Unsent> backlog = new ArrayDeque<>(0);
 
   private long backlogBytes;
 
-  /** Of these, the bytes of long replies: they count for {@link LargeLimits}. */
+  /** Of these, the bytes of replies that are exempt from the limits on output buffers. */
   private long longBytes;
+
+  private sealed interface Unsent {}
+
+  private record Buffered(ByteBuf bytes) implements Unsent {}
+
+  /** {@code heap} is taken from {@link LargeLimits} until the last piece has been written. */
+  private record OnHeap(ReplySlices reply, long heap, boolean isExempt) implements Unsent {}
 
   private boolean writing;
   private long counted;
@@ -54,9 +61,9 @@ final class ClientOutput {
     return backlogBytes + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
   }
 
-  /** Bytes of long replies, unsent or ready. One that is fetched in pieces is never too long. */
+  /** Bytes of exempt replies, unsent or ready. One that no frame could carry is never too long. */
   long longBytes(ReplyQueue replies) {
-    return longBytes + replies.readyLongBytes();
+    return longBytes + replies.readyLongBytes(LongReply.FROM);
   }
 
   boolean hasBacklog() {
@@ -68,6 +75,7 @@ final class ClientOutput {
     long now = unsent() - longBytes;
     if (now != counted) {
       loop.clients().unsentChanged(now - counted);
+      loop.clusterClient().large().outputChanged(now - counted);
       counted = now;
     }
     return now;
@@ -81,7 +89,7 @@ final class ClientOutput {
       client.caughtUpNanos = loop.now();
     }
     byte[] gathered = connections.gatherRoom();
-    long copied = ready > LongReply.FROM ? ready - replies.readyLongBytes() : ready;
+    long copied = ready > gathered.length ? ready - replies.readyLongBytes(0) : ready;
     int size = Math.toIntExact(pushes == null ? copied : copied + pushes.bytes());
     ByteBuf out = ready > 0 || pushes != null ? context.alloc().directBuffer(size) : null;
     int used = 0;
@@ -90,14 +98,14 @@ final class ClientOutput {
         pendingReply = replies.poll()) {
       if (!pendingReply.silent) {
         int length = pendingReply.length;
-        if (length > gathered.length - used) {
+        if (pendingReply.isLong() || length > gathered.length - used) {
           out.writeBytes(gathered, 0, used);
           used = 0;
         }
         if (pendingReply.isLong()) {
           send(out.readRetainedSlice(out.readableBytes()));
-          sendLong(pendingReply.reply);
-          client.bytesOut += length;
+          client.bytesOut += pendingReply.totalLength();
+          sendLong(pendingReply);
         } else if (length > gathered.length) {
           out.writeBytes(pendingReply.reply, pendingReply.offset, length);
         } else {
@@ -124,37 +132,62 @@ final class ClientOutput {
     if (backlog.isEmpty()) {
       context.writeAndFlush(bytes, context.voidPromise());
     } else {
-      backlog.add(bytes);
+      backlog.add(new Buffered(bytes));
       backlogBytes += bytes.readableBytes();
     }
   }
 
-  private void sendLong(byte[] reply) {
+  private void sendLong(PendingReply pendingReply) {
+    boolean isExempt = pendingReply.totalLength() > LongReply.FROM;
+    ReplySlices reply = pendingReply.rest;
+    if (reply == null) {
+      reply = ReplySlices.of(pendingReply.reply);
+    } else {
+      ByteBuf head = context.alloc().directBuffer(pendingReply.length);
+      send(head.writeBytes(pendingReply.reply, pendingReply.offset, pendingReply.length));
+    }
     loop.counters().socketWrites.increment();
-    loop.counters().bytesOut().add(reply.length);
-    loop.clusterClient().large().takeAnyway(reply.length);
-    backlog.add(Unpooled.wrappedBuffer(reply));
-    backlogBytes += reply.length;
-    longBytes += reply.length;
+    loop.counters().bytesOut().add(reply.remaining());
+    backlog.add(new OnHeap(reply, pendingReply.takenHeap, isExempt));
+    pendingReply.takenHeap = 0;
+    backlogBytes += reply.remaining();
+    longBytes += isExempt ? reply.remaining() : 0;
     writeNext();
   }
 
   /** Writes one piece of the backlog, and the next in a later turn of the loop. */
   private void writeNext() {
-    ByteBuf first = backlog.peek();
-    if (writing || first == null) {
+    if (writing || backlog.isEmpty()) {
       return;
     }
-    ByteBuf piece = first.readRetainedSlice(Math.min(PIECE_BYTES, first.readableBytes()));
+    ByteBuf piece = nextPiece(backlog.getFirst());
     backlogBytes -= piece.readableBytes();
-    longBytes -= first.hasArray() ? piece.readableBytes() : 0;
-    if (!first.isReadable()) {
-      free(backlog.remove());
-    }
     writing = true;
     context
         .writeAndFlush(piece)
         .addListener(written -> loop.scheduler().executeLast(() -> written(written.isSuccess())));
+  }
+
+  private ByteBuf nextPiece(Unsent first) {
+    ByteBuf piece;
+    int left;
+    switch (first) {
+      case Buffered(ByteBuf bytes) -> {
+        piece = bytes.readRetainedSlice(Math.min(PIECE_BYTES, bytes.readableBytes()));
+        left = bytes.readableBytes();
+      }
+      case OnHeap(ReplySlices reply, long _, boolean isExempt) -> {
+        int count = Math.min(PIECE_BYTES, reply.remaining());
+        piece = context.alloc().directBuffer(count);
+        reply.read(piece, count);
+        longBytes -= isExempt ? count : 0;
+        left = reply.remaining();
+      }
+    }
+    if (left == 0) {
+      free(backlog.remove());
+    }
+    return piece;
   }
 
   private void written(boolean success) {
@@ -164,16 +197,17 @@ final class ClientOutput {
     } else {
       dropBacklog();
     }
+    count();
     if (backlog.isEmpty()) {
       drained.run();
     }
   }
 
-  private void free(ByteBuf bytes) {
-    if (bytes.hasArray()) {
-      loop.clusterClient().large().giveBack(bytes.capacity());
+  private void free(Unsent unsent) {
+    switch (unsent) {
+      case Buffered buffered -> buffered.bytes().release();
+      case OnHeap onHeap -> loop.clusterClient().large().giveBack(onHeap.heap());
     }
-    bytes.release();
   }
 
   void dropBacklog() {
@@ -195,7 +229,7 @@ final class ClientOutput {
   /** Drops the replies that are ready; returns false when there have been too many. */
   boolean drop(ReplyQueue replies) {
     for (PendingReply each = replies.poll(); each != null; each = replies.poll()) {
-      dropped += each.length;
+      dropped += each.totalLength();
       loop.recycle(each);
     }
     return dropped <= DROPPED_MAX;

@@ -81,6 +81,9 @@ final class Connections implements RouterLoop.Front {
     flushing = ready;
     for (int i = 0; i < ready.size(); i++) {
       ready.get(i).flush();
+      if (loop.clients().unsentBytes() > loop.limits().unsentBytes() / 2 * 3) {
+        disconnectLargest(); // A burst could fill the direct memory before the next timer.
+      }
     }
     ready.clear();
   }

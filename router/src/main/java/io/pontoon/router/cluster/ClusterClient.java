@@ -25,13 +25,13 @@ import io.pontoon.router.cluster.group.ClientSettings;
 import io.pontoon.router.cluster.group.FollowerReads;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.GroupLinks;
-import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.group.NodeSender;
 import io.pontoon.router.cluster.group.ReadSettings;
 import io.pontoon.router.cluster.group.RouteMeters;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.group.SlotBarrier;
 import io.pontoon.router.cluster.reply.GroupReply;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.LateReplies;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.ReplyArena;
@@ -333,6 +333,7 @@ public final class ClusterClient implements NodeSender {
 
   /** At the end of a tick: sends all batches, one frame to each node. */
   public void flush(long now) {
+    transfers.flush(now);
     groups.flush(now);
     reads.flush(now);
     slotBarrier.release();
@@ -492,7 +493,12 @@ public final class ClusterClient implements NodeSender {
       int size = replies.nextLength();
       int at = replies.skip(size);
       long id = ByteBuffer.wrap(reply.bytes()).getLong(at);
-      lateReplies.onLate(group, id, reply.bytes(), at + Long.BYTES, size - Long.BYTES);
+      Signal signal = Signal.of(reply.bytes(), at + Long.BYTES, size - Long.BYTES);
+      if (signal instanceof Signal.InPieces held) {
+        download(held, new LateDownload(lateReplies, group, id, held.length()));
+      } else {
+        lateReplies.onLate(group, id, reply.bytes(), at + Long.BYTES, size - Long.BYTES);
+      }
     }
   }
 

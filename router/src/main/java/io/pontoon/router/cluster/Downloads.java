@@ -3,19 +3,25 @@ package io.pontoon.router.cluster;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.LongReply;
-import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplySource;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link LongReply long replies} that one loop fetches from nodes. Each waits until the router
- * has heap for it, and arrives a few pieces at a time, so that other replies pass between them.
+ * The {@link LongReply long replies} that one loop fetches from nodes. Each waits until its {@link
+ * HeldReplies account} has heap for it, and arrives a few pieces at a time, so that other replies
+ * pass between them.
  */
 @NullMarked
 final class Downloads {
@@ -27,21 +33,42 @@ final class Downloads {
    */
   private static final long KEEP_NANOS = 1_000_000_000L;
 
-  /** The longest wait for heap, in multiples of the deadline. */
+  /** The longest wait for heap while no queued reply arrives, in multiples of the deadline. */
   private static final int WAITS_DEADLINES = 6;
+
+  /** The downloads count as stalled if no queued reply has made progress for this long. */
+  private static final long STALL_NANOS = 1_000_000_000L;
+
+  private static final Failure LOST =
+      Failure.of("TRYAGAIN the reply to this read was lost; send it again");
 
   private static final byte[] NOT_YET = {};
 
   private final ClusterClient cluster;
-  private final List<Download> downloads = new ArrayList<>();
+
+  /** All downloads, in the order of their announcements. */
+  private final Map<Name, Download> downloads = new LinkedHashMap<>();
+
+  /** Those that have not yet asked for a piece. */
+  private final Set<Download> waiting = new LinkedHashSet<>();
+
+  /** When a piece of a reply that had to queue for heap last arrived. */
+  private long progressAt = Long.MIN_VALUE;
+
+  private record Name(int node, int group, long id) {}
 
   private static final class Download {
     final Signal.InPieces reply;
     final ReplySource source;
     final ReplySink sink;
+    final ReplyConsumer consumer;
+    final HeldReplies account;
+    final boolean ownsAccount;
+    final int round;
     final long began;
     long heardAt;
     long keptAt;
+    boolean hasQueued;
 
     /** The array for the reply; null until heap is reserved for it. */
     @Nullable CompletableFuture<byte[]> room;
@@ -50,21 +77,26 @@ final class Downloads {
     int asked;
     int received;
 
-    Download(Signal.InPieces reply, ReplySource source, ReplySink sink, long now) {
+    Download(
+        Signal.InPieces reply, ReplySource source, ReplySink sink, LargeLimits limits, long now) {
       this.reply = reply;
       this.source = source;
       this.sink = sink;
+      this.consumer = sink.consumer();
+      HeldReplies shared = consumer.account();
+      this.ownsAccount = shared == null;
+      this.account =
+          shared != null
+              ? shared
+              : new HeldReplies(limits, consumer, consumer.copies(reply.isString()));
+      this.round = account.announce(reply.length());
       this.began = now;
       this.heardAt = now;
       this.keptAt = now;
     }
 
-    /**
-     * The bytes of heap to reserve for the reply. A reply with many elements counts several times,
-     * because it may be copied while it is combined with other replies.
-     */
-    long heap() {
-      return (long) reply.length() * (reply.isString() || sink.passesOn() ? 1 : LargeLimits.COPIES);
+    Name name() {
+      return new Name(source.node(), source.group(), reply.id());
     }
   }
 
@@ -72,26 +104,84 @@ final class Downloads {
     this.cluster = cluster;
   }
 
-  /** Fetches a reply from the replica whose batch is being delivered. */
+  /** Fetches a reply from the replica whose batch is being delivered; see {@link #admit}. */
   void add(Signal.InPieces reply, ReplySink sink, long now) {
-    Download download = new Download(reply, cluster.replySource().copy(), sink, now);
-    downloads.add(download);
-    begin(download, now);
+    ReplySource source = cluster.replySource().copy();
+    if (downloads.containsKey(new Name(source.node(), source.group(), reply.id()))) {
+      sink.onError(failure(reply, LOST)); // The network has repeated a late reply.
+      return;
+    }
+    Download download = new Download(reply, source, sink, cluster.large(), now);
+    downloads.put(download.name(), download);
+    waiting.add(download);
+    download.consumer.onHeldByNode();
   }
 
-  private void begin(Download download, long now) {
-    LargeLimits limits = cluster.large();
-    if (download.room == null && limits.take(download.heap())) {
-      download.room = LargeLimits.allocate(download.reply.length());
+  /** Begins the downloads for which there is heap, and ends those that have waited in vain. */
+  void admit(long now) {
+    if (waiting.isEmpty()) {
+      return;
     }
-    if (download.room != null && download.room.isDone()) {
-      download.bytes = download.room.join();
-      download.heardAt = cluster.now();
-      ask(download);
-    } else if (!limits.couldTake(download.heap())
-        || now - download.began > WAITS_DEADLINES * cluster.deadline()) {
-      fail(download, limits.refusal(download.heap()));
-    } else if (now - download.keptAt > KEEP_NANOS) {
+    boolean isQueueBlocked = false;
+    for (Download each : List.copyOf(waiting)) {
+      HeldReplies account = each.account;
+      if (!waiting.contains(each)) {
+        continue;
+      } else if (account.isDiscarded()) {
+        fail(each, LOST);
+        continue;
+      }
+      if (!account.isReserved(each.round) && !account.awaitsParts() && account.refusal() == null) {
+        each.hasQueued = account.mustQueue();
+        boolean isStalled = isStalled(each, isQueueBlocked, now);
+        if ((isStalled || !each.hasQueued || !isQueueBlocked)
+            && !account.reserveAnnounced(isStalled)) {
+          isQueueBlocked |= each.hasQueued && account.refusal() == null;
+        }
+      }
+      proceed(each, now);
+    }
+  }
+
+  /**
+   * A reply that is not next for its client is fetched early only as a last resort, since it would
+   * take the heap for which the earlier replies wait.
+   */
+  private boolean isStalled(Download download, boolean isQueueBlocked, long now) {
+    return (idleNanos(download, now) > STALL_NANOS && (download.hasQueued || !isQueueBlocked))
+        || now - download.began > WAITS_DEADLINES / 2 * cluster.deadline();
+  }
+
+  private long idleNanos(Download download, long now) {
+    return now - Math.max(download.began, progressAt);
+  }
+
+  private void proceed(Download download, long now) {
+    HeldReplies account = download.account;
+    if (account.isReserved(download.round)) {
+      if (download.room == null) {
+        download.room = LargeLimits.allocate(download.reply.length());
+      }
+      if (download.room.isDone()) {
+        waiting.remove(download);
+        download.bytes = download.room.join();
+        download.heardAt = cluster.now();
+        ask(download);
+        return;
+      }
+    } else {
+      // Requests that hold heap and need more may be waiting for each other, so they give up first.
+      int deadlines = account.hasReservation() ? 1 : WAITS_DEADLINES;
+      if (account.refusal() == null && idleNanos(download, now) > deadlines * cluster.deadline()) {
+        account.refuse();
+      }
+      Failure refusal = account.refusal();
+      if (refusal != null) {
+        fail(download, refusal);
+        return;
+      }
+    }
+    if (now - download.keptAt > KEEP_NANOS) {
       download.keptAt = now;
       fetch(download, 0, 0);
     }
@@ -116,18 +206,19 @@ final class Downloads {
   /** Handles the body of a {@code REPLY_PIECE} frame. */
   void onPiece(int node, ByteBuf body, long now) {
     LongReply.Piece piece = LongReply.Piece.read(body);
-    Download download = find(node, piece);
+    Download download = downloads.get(new Name(node, piece.group(), piece.id()));
     int offset = piece.offset();
     int count = body.readableBytes();
     if (download == null) {
       return;
     }
     if (offset == LongReply.GONE) {
-      lost(download);
+      fail(download, LOST);
     } else if (offset == download.received && count > 0 && count <= download.asked - offset) {
       body.readBytes(download.bytes, offset, count);
       download.received += count;
       download.heardAt = now;
+      progressAt = download.hasQueued ? now : progressAt;
       ask(download);
       if (download.received == download.bytes.length) {
         deliver(download);
@@ -135,49 +226,42 @@ final class Downloads {
     }
   }
 
-  private @Nullable Download find(int node, LongReply.Piece piece) {
-    for (Download each : downloads) {
-      if (each.source.node() == node
-          && each.source.group() == piece.group()
-          && each.reply.id() == piece.id()) {
-        return each;
-      }
-    }
-    return null;
-  }
-
   private void deliver(Download download) {
     end(download);
     cluster.replySource().resume(download.source);
     download.sink.onReply(download.bytes, 0, download.bytes.length);
     cluster.replySource().end();
-  }
-
-  private void end(Download download) {
-    downloads.remove(download);
-    fetch(download, LongReply.GONE, 0);
-    if (download.room != null) { // the client's connection accounts for the heap from now on
-      cluster.later(() -> cluster.large().giveBack(download.heap()));
+    if (download.ownsAccount) { // A sink that keeps the reply has counted it by now.
+      download.account.release();
     }
   }
 
-  private void lost(Download download) {
-    fail(download, "TRYAGAIN the reply to this read was lost; send it again");
+  private void end(Download download) {
+    downloads.remove(download.name());
+    waiting.remove(download);
+    fetch(download, LongReply.GONE, 0);
+    if (!download.ownsAccount) {
+      download.account.withdraw(download.reply.length(), download.round);
+    }
   }
 
-  private void fail(Download download, String ofRead) {
+  private void fail(Download download, Failure ofRead) {
     end(download);
-    download.sink.onError(
-        Failure.of(
-            download.reply.ofWrite()
-                ? "INDETERMINATE the command was executed, but its reply of "
-                    + download.reply.length()
-                    + " bytes was lost or does not fit the router's heap (-Xmx)"
-                : ofRead));
+    if (download.ownsAccount) {
+      download.account.release();
+    }
+    download.sink.onError(failure(download.reply, ofRead));
+  }
+
+  private static Failure failure(Signal.InPieces reply, Failure ofRead) {
+    return reply.ofWrite() ? Failure.replyLost(reply.length()) : ofRead;
   }
 
   void onNodeDown(int node) {
-    downloads.stream().filter(each -> each.source.node() == node).toList().forEach(this::lost);
+    downloads.values().stream()
+        .filter(each -> each.source.node() == node)
+        .toList()
+        .forEach(each -> fail(each, LOST));
   }
 
   /** Returns whether any reply is still being fetched. */
@@ -185,13 +269,12 @@ final class Downloads {
     if (downloads.isEmpty()) {
       return false;
     }
-    for (Download each : List.copyOf(downloads)) {
-      if (each.bytes.length == 0) {
-        begin(each, now);
-      } else if (cluster.transfers().isPaused(each.source.node(), now)) {
+    admit(now);
+    for (Download each : List.copyOf(downloads.values())) {
+      if (each.asked == 0 || cluster.transfers().isPaused(each.source.node(), now)) {
         each.heardAt = now;
       } else if (now - each.heardAt > cluster.deadline()) {
-        lost(each);
+        fail(each, LOST);
       }
     }
     return !downloads.isEmpty();

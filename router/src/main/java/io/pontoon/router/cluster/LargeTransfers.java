@@ -6,6 +6,7 @@ import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.GroupLink;
@@ -24,6 +25,7 @@ public final class LargeTransfers {
   private final ClusterClient cluster;
   private final Randomness randomness;
   private final Runnable wake;
+  private int inlineLimit = LongReply.InlineLimit.NONE;
 
   LargeTransfers(ClusterClient cluster, Randomness randomness, Runnable wake) {
     this.cluster = cluster;
@@ -70,6 +72,26 @@ public final class LargeTransfers {
     own.share();
     MovedCommand.Large command = new MovedCommand.Large(id, flags, own);
     return new Upload(cluster, link, randomness.nextLong(), command, sink, deadline).begin();
+  }
+
+  /** The {@link LongReply.InlineLimit} for this loop's connections. */
+  int inlineLimit() {
+    return inlineLimit;
+  }
+
+  /** At the end of a tick: begins downloads, and tells the nodes of a new inline limit. */
+  void flush(long now) {
+    downloads.admit(now);
+    int limit = cluster.large().inlineLimit();
+    RouteTable table = cluster.table();
+    if (limit != inlineLimit
+        && table != null
+        && table.map().version() >= ClusterVersion.INLINE_LIMITS) {
+      inlineLimit = limit;
+      for (NodeLink link : cluster.nodes().all()) {
+        link.limitInline();
+      }
+    }
   }
 
   void onPause(int node, PeerPauses.Pause pause) {

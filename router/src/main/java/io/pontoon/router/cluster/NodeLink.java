@@ -58,6 +58,9 @@ final class NodeLink implements PeerHandler {
   private ByteBuf frame;
   private int frameBytes = FRAME_FIRST;
 
+  /** The inline limit that the node knows for this connection. */
+  private int inlineLimit = LongReply.InlineLimit.NONE;
+
   NodeLink(
       int node,
       PeerTarget target,
@@ -201,10 +204,20 @@ final class NodeLink implements PeerHandler {
 
   void flush() {
     if (frame != null) {
+      limitInline();
       ByteBuf full = frame;
       frame = null;
       frameBytes = Math.max(FRAME_FIRST, Math.min(full.readableBytes() * 2, 256 << 10));
       peer.send(Frame.finish(full));
+    }
+  }
+
+  /** Tells the node the router's inline limit, if that has changed. */
+  void limitInline() {
+    int limit = clusterClient.transfers().inlineLimit();
+    if (limit != inlineLimit && peer.isUp()) {
+      inlineLimit = limit;
+      peer.sendIfUp(Frame.of(allocator, Frame.INLINE_LIMIT, new LongReply.InlineLimit(limit)));
     }
   }
 
@@ -316,6 +329,7 @@ final class NodeLink implements PeerHandler {
     channel = up;
     found = up.hello().id();
     connections++;
+    inlineLimit = LongReply.InlineLimit.NONE;
     clusterClient.onNodeUp(this);
   }
 

@@ -2,7 +2,7 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 

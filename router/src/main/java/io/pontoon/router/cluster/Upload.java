@@ -8,6 +8,7 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import java.nio.ByteBuffer;
@@ -204,6 +205,11 @@ final class Upload {
     @Override
     public Timing timing() {
       return sink.timing();
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return sink.consumer();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.dispatch.CommandPath.Fixed;
@@ -189,6 +190,11 @@ final class KeyStep extends Step {
     @Override
     public Timing timing() {
       return request.reply().timing();
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return request.reply().consumer();
     }
 
     @Override

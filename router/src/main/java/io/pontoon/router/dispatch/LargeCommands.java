@@ -5,7 +5,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;

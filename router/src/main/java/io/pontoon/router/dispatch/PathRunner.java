@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.plan.CommandPlanner;
 import io.pontoon.router.command.script.ScriptCommands;
@@ -63,7 +64,7 @@ final class PathRunner {
     this.coordinator = coordinator;
     this.scripts = scripts;
     this.planner = planner;
-    this.snapshotReads = new SnapshotReads(table, fanOut, this::lock);
+    this.snapshotReads = new SnapshotReads(table, fanOut, loop, loop::later, this::lock);
   }
 
   void run(Request request, CommandPath path) {
@@ -167,6 +168,11 @@ final class PathRunner {
 
   private ReplySink orPlan(Request own, Planned fallback, ReplySink sink) {
     return new ReplySink() {
+      @Override
+      public ReplyConsumer consumer() {
+        return sink.consumer();
+      }
+
       @Override
       public void onReply(byte[] from, int offset, int length) {
         sink.onReply(from, offset, length);

@@ -13,6 +13,8 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.auth.UserDirectory;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientTransport;
@@ -21,7 +23,6 @@ import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,10 @@ final class GateClient implements ClientTransport {
   private UserDirectory.@Nullable Snapshot usersAtLogin;
   private @Nullable List<byte[]> unsent;
   private @Nullable CompletableFuture<CommandReply> reply;
+
+  /** The heap that is taken for the long replies of the present request. */
+  private long takenHeap;
+
   private boolean isLocal;
   private boolean serving;
   private boolean paused;
@@ -166,11 +171,19 @@ final class GateClient implements ClientTransport {
   /** Ends a request; returns whether the connection may stay open. */
   boolean end() {
     serving = false;
+    giveBackHeap();
     // An open transaction must not absorb the commands of the next request.
     if (closing || (context != null && context.transaction().isOpen())) {
       leave();
     }
     return !closing;
+  }
+
+  private void giveBackHeap() {
+    if (takenHeap > 0) {
+      loop.clusterClient().large().giveBack(takenHeap);
+      takenHeap = 0;
+    }
   }
 
   void leaveIfIdle() {
@@ -190,6 +203,7 @@ final class GateClient implements ClientTransport {
     unsent = null;
     reply = null;
     paused = false;
+    giveBackHeap();
     if (left != null) {
       loop.wake();
       front.left(this);
@@ -281,10 +295,12 @@ final class GateClient implements ClientTransport {
       unsent = null;
       long max = Math.min(REPLY_BYTES_MAX, loop.limits().outputMax());
       byte[] resp =
-          next.length > max
-              ? null
-              : Arrays.copyOfRange(next.reply, next.offset, next.offset + next.length);
+          next.length > max ? null : HeldReplies.keep(next.reply, next.offset, next.length);
       client.state().bytesOut += next.length;
+      if (resp != null && next.takenHeap > 0) {
+        takenHeap += LargeLimits.COPIES * next.takenHeap;
+        loop.clusterClient().large().takeAnyway(LargeLimits.COPIES * next.takenHeap);
+      }
       loop.recycle(next);
       if (waiting != null) {
         deliver(waiting, resp, max);
@@ -370,6 +386,11 @@ final class GateClient implements ClientTransport {
   @Override
   public long unsentBytes() {
     return 0;
+  }
+
+  @Override
+  public boolean rewritesReplies() {
+    return true;
   }
 
   @Override

@@ -191,6 +191,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
     nextFront = (nextFront + 1) % fronts.size();
     GateClient client = new GateClient(fronts.get(nextFront), access, channel);
     channel.attr(CLIENT).set(client);
+    channel.pipeline().addLast(new UnsentResponses(client.loop().clusterClient().large()));
     var _ =
         channel.closeFuture().addListener(_ -> client.loop().scheduler().execute(client::leave));
     return client;

@@ -1,6 +1,5 @@
 package io.pontoon.router.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -8,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -38,6 +38,10 @@ final class Responses {
   private Responses() {}
 
   static FullHttpResponse of(HttpResponseStatus status, CharSequence type, byte[] body) {
+    return of(status, type, Unpooled.wrappedBuffer(body));
+  }
+
+  private static FullHttpResponse of(HttpResponseStatus status, CharSequence type, ByteBuf body) {
     HttpHeaders headers =
         HEADERS
             .newHeaders()
@@ -45,17 +49,13 @@ final class Responses {
             .add(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
             .add(TYPE_OPTIONS, NO_SNIFF);
     return new DefaultFullHttpResponse(
-        HttpVersion.HTTP_1_1,
-        status,
-        Unpooled.wrappedBuffer(body),
-        headers,
-        EmptyHttpHeaders.INSTANCE);
+        HttpVersion.HTTP_1_1, status, body, headers, EmptyHttpHeaders.INSTANCE);
   }
 
   static FullHttpResponse json(HttpResponseStatus status, JsonObject body) {
-    StringBuilder text = new StringBuilder(256);
+    JsonBody text = new JsonBody();
     GSON.toJson(body, text);
-    return of(status, HttpHeaderValues.APPLICATION_JSON, text.toString().getBytes(UTF_8));
+    return of(status, HttpHeaderValues.APPLICATION_JSON, text.toBuffer());
   }
 
   static FullHttpResponse success(String data) {

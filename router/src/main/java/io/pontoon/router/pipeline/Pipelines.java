@@ -6,6 +6,7 @@ import io.pontoon.router.cluster.BatchSize;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.locality.UsageObserver;
@@ -297,6 +298,11 @@ public final class Pipelines {
     @Override
     public Timing timing() {
       return step.timing();
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return step.consumer();
     }
 
     @Override

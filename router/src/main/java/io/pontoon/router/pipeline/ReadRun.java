@@ -2,12 +2,16 @@ package io.pontoon.router.pipeline;
 
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ParkedBytes;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySlices;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.scatter.MarkedParts;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -148,14 +152,45 @@ final class ReadRun {
       deliver(read, from, offset, length);
       release();
     } else if (read.place < valid) {
-      read.step.request.session().answered();
-      read.reply = Arrays.copyOfRange(from, offset, offset + length);
+      keep(read, from, offset, length);
     }
     if (--awaited == 0) {
       int limit = valid < reads.length ? 2 * valid : 2 * pipeline.readLimit;
       pipeline.readLimit =
           keepsLimit ? pipeline.readLimit : Math.clamp(limit, 2, RunPlan.STEPS_MAX);
       run.landed();
+    }
+  }
+
+  /** Keeps a reply until it is next. If the router has no room, the run ends before this read. */
+  private void keep(Read read, byte[] from, int offset, int length) {
+    long heap = read.rest == null ? length : read.rest.heap();
+    if (length == from.length || read.place == delivered) {
+      parked().add(heap); // It was admitted when it was fetched, or it waits only for a moment.
+    } else if (!parked().tryAdd(heap)) {
+      endAt(read.place);
+      return;
+    }
+    read.step.request.session().answered();
+    read.parkedBytes = heap;
+    read.reply = HeldReplies.keep(from, offset, length);
+  }
+
+  private ParkedBytes parked() {
+    return pipeline.client.replies().parked();
+  }
+
+  private void forget(Read read) {
+    parked().add(-read.parkedBytes);
+    read.parkedBytes = 0;
+    read.reply = NONE;
+    read.rest = null;
+  }
+
+  /** Ends the run before this place. The reads from there on will be repeated. */
+  private void endAt(int place) {
+    for (; valid > place; valid--) {
+      forget(reads[valid - 1]);
     }
   }
 
@@ -179,7 +214,7 @@ final class ReadRun {
     Step step = read.step;
     if (step.group == Step.SEVERAL && read.state == State.LATE) {
       step.goesAlone = true; // its groups may have answered at different moments
-      valid = delivered;
+      endAt(delivered);
       return;
     }
     if (read.state == State.UNRESOLVED) {
@@ -190,20 +225,24 @@ final class ReadRun {
       }
       step.hasMissedLinks = true;
       keepsLimit = !step.needsPlan();
-      valid = delivered;
+      endAt(delivered);
       return;
     }
     if (!isInOrder(read)) {
-      valid = delivered;
+      endAt(delivered);
       return;
     }
     delivered++;
     if (read.state == State.LATE) {
-      valid = delivered;
+      endAt(delivered);
     }
     step.done = true;
     pipeline.failing(step);
+    if (read.rest != null) {
+      step.request.reply().consumer().continueWith(read.rest);
+    }
     step.request.reply().onReply(from, offset, length);
+    forget(read);
   }
 
   /**
@@ -261,11 +300,13 @@ final class ReadRun {
     }
   }
 
-  private final class Read implements ReplySink {
+  private final class Read implements ReplySink, ReplyConsumer {
     final Step step;
     final int place;
     State state = State.AWAITED;
     byte[] reply = NONE;
+    @Nullable ReplySlices rest;
+    long parkedBytes;
     long moment;
 
     /** Whether this read has also read linked keys, which may be in any group. */
@@ -282,6 +323,36 @@ final class ReadRun {
     @Override
     public Timing timing() {
       return step.timing();
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return this;
+    }
+
+    @Override
+    public int copies(boolean isString) {
+      return isDiscarded() ? 1 : step.consumer().copies(isString);
+    }
+
+    @Override
+    public boolean isReady() {
+      return isDiscarded() || (place == delivered && step.consumer().isReady());
+    }
+
+    @Override
+    public boolean isDiscarded() {
+      return place >= valid;
+    }
+
+    @Override
+    public boolean takesSlices() {
+      return isDiscarded() || step.consumer().takesSlices();
+    }
+
+    @Override
+    public void continueWith(ReplySlices slices) {
+      rest = slices;
     }
 
     @Override
@@ -310,7 +381,9 @@ final class ReadRun {
     @Override
     public void onError(Failure failure) {
       byte[] error = failure.reply();
-      boolean again = step.group == Step.SEVERAL && MarkedParts.mustRepeat(failure);
+      boolean again =
+          step.group == Step.SEVERAL
+              && (MarkedParts.mustRepeat(failure) || LargeLimits.isOutOfRoom(failure));
       arrived(this, again ? State.LATE : State.FAILED, error, 0, error.length);
     }
   }

@@ -6,6 +6,7 @@ import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.request.ClientTracking;
@@ -284,6 +285,11 @@ public abstract class Step implements ReplySink {
   @Override
   public final Timing timing() {
     return request.reply().timing();
+  }
+
+  @Override
+  public ReplyConsumer consumer() {
+    return request.reply().consumer();
   }
 
   @Override

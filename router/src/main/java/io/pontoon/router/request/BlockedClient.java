@@ -3,6 +3,7 @@ package io.pontoon.router.request;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import java.util.ArrayList;
@@ -114,6 +115,11 @@ public final class BlockedClient {
     @Override
     public Timing timing() {
       return sink.timing();
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return sink.consumer();
     }
 
     @Override
@@ -253,6 +259,7 @@ public final class BlockedClient {
       executedAhead = null;
       return false;
     }
+    client.replies().parked().add(-reply.length);
     client.answer(client.pendingReply(spec.id()), reply, 0, reply.length);
     return true;
   }

@@ -7,6 +7,7 @@ import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplySource;
 import io.pontoon.router.cluster.reply.Timing;
@@ -108,6 +109,11 @@ public final class CachedReads {
     }
 
     @Override
+    public ReplyConsumer consumer() {
+      return pendingReply.consumer();
+    }
+
+    @Override
     public void onReply(byte[] from, int offset, int length) {
       ReplySource replySource = client.clusterClient().replySource();
       if (replySource.isNow()
@@ -147,6 +153,11 @@ public final class CachedReads {
     @Override
     public Timing timing() {
       return sink.timing();
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return sink.consumer();
     }
 
     @Override

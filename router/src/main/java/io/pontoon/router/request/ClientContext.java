@@ -1,11 +1,14 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.read.Consistency;
@@ -34,7 +37,7 @@ public final class ClientContext {
   private final RouterLoop loop;
   private final ClientTransport transport;
   private final ClientState state;
-  private final ReplyQueue replies = new ReplyQueue();
+  private final ReplyQueue replies;
   private final PipelineLimit pipelineLimit;
   private final ClientAdmission admission;
   private final BlockedClient blocked;
@@ -74,6 +77,7 @@ public final class ClientContext {
     this.loop = loop;
     this.transport = transport;
     this.state = state;
+    this.replies = new ReplyQueue(loop.clusterClient().large());
     this.pipelineLimit = new PipelineLimit(loop.limits().pipelineMax());
     this.session = new ClientSession(loop, state, pipelineLimit);
     this.sessionOnce = session.at(Consistency.STRONG);
@@ -86,6 +90,7 @@ public final class ClientContext {
    */
   public void close() {
     closed = true;
+    replies.close();
     loop.auditor().left(this);
     if (large != null) { // free its heap: if not started, the command gets no reply
       long heap = largeHeap;
@@ -114,6 +119,7 @@ public final class ClientContext {
         || blocked.isHeld()
         || isQueueFull()
         || pipelineLimit.isReached(replies.size())
+        || isCrowding()
         || loop.isFull();
   }
 
@@ -122,7 +128,12 @@ public final class ClientContext {
     return admission.mayResume(replies.size())
         && replies.size() <= pipelineLimit.commands() / 2
         && !isQueueFull()
+        && !isCrowding()
         && !loop.isFull();
+  }
+
+  private boolean isCrowding() {
+    return loop.isCrowded() && replies.size() >= PipelineLimit.COMMANDS_MIN;
   }
 
   /**
@@ -182,6 +193,11 @@ public final class ClientContext {
   /** Whether the client's recent replies have been short. */
   public boolean areRepliesShort() {
     return pipelineLimit.areRepliesShort();
+  }
+
+  /** See {@link PipelineLimit#areRepliesLong}. */
+  public boolean areRepliesLong() {
+    return pipelineLimit.areRepliesLong();
   }
 
   /** Makes the front dispatch the commands that it has held back, if there is room. */
@@ -326,12 +342,33 @@ public final class ClientContext {
     settle(pendingReply);
     if (pendingReply.parts() != null) {
       pendingReply.parts().onReply(from, offset, length);
+    } else if (!mayKeep(pendingReply, from, length)) {
+      byte[] error = dropped(pendingReply, length).reply();
+      complete(pendingReply, error, 0, error.length);
     } else if (pendingReply.delay == null || ReplyScan.isError(from, offset)) {
       complete(pendingReply, from, offset, length);
     } else {
-      byte[] reply = Arrays.copyOfRange(from, offset, offset + length);
-      pendingReply.delay.accept(() -> complete(pendingReply, reply, 0, length));
+      byte[] reply = HeldReplies.keep(from, offset, length);
+      replies.parked().add(length);
+      pendingReply.delay.accept(
+          () -> {
+            replies.parked().add(-length);
+            complete(pendingReply, reply, 0, length);
+          });
     }
+  }
+
+  /** A reply in an array of its own was admitted when it was fetched or composed. */
+  private boolean mayKeep(PendingReply pendingReply, byte[] from, int length) {
+    return replies.isNext(pendingReply)
+        || length == from.length
+        || clusterClient().large().mayPark(length);
+  }
+
+  private Failure dropped(PendingReply pendingReply, int length) {
+    return CommandTable.standard().byId(pendingReply.command).has(CommandSpec.Flag.READONLY)
+        ? clusterClient().large().failure(length)
+        : Failure.replyLost(length);
   }
 
   private void complete(PendingReply pendingReply, byte[] from, int offset, int length) {
@@ -346,7 +383,8 @@ public final class ClientContext {
       return;
     }
     state.answered++;
-    pipelineLimit.replied(length);
+    int total = pendingReply.rest == null ? length : length + pendingReply.rest.remaining();
+    pipelineLimit.replied(total);
     boolean failed = length > 0 && ReplyScan.isError(from, offset);
     long took = Math.max(0, loop.replyTime(pendingReply) - pendingReply.since);
     if (pendingReply.writes >= 0 || pendingReply.level != null || isLinked(pendingReply)) {
@@ -354,7 +392,7 @@ public final class ClientContext {
     }
     loop.counters().count(pendingReply.command, took, failed);
     if (pendingReply.sample != null) {
-      pendingReply.sample.complete(took, length);
+      pendingReply.sample.complete(took, total);
     }
     if (failed && CommandErrors.isOfTheMoment(from, offset, length)) {
       pendingReply.keep().failed();
@@ -371,7 +409,7 @@ public final class ClientContext {
       loop.counters().countFailure(from, offset, length);
       admission.failed(pendingReply, took);
     } else {
-      admission.succeeded(pendingReply, length, took);
+      admission.succeeded(pendingReply, total, took);
     }
     queued -= pendingReply.queued ? 1 : 0;
     if (queue != null) {

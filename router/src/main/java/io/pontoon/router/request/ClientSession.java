@@ -12,6 +12,7 @@ import io.pontoon.router.cluster.group.ClientReads;
 import io.pontoon.router.cluster.group.FollowerReads;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.read.Consistency;
@@ -304,6 +305,11 @@ public final class ClientSession implements Submitter {
   }
 
   private record Unheard(ClientSession session, int group) implements ReplySink {
+    @Override
+    public ReplyConsumer consumer() {
+      return ReplyConsumer.IN_PLACE;
+    }
+
     @Override
     public void onReply(byte[] from, int offset, int length) {
       session.settled(group);

@@ -58,6 +58,11 @@ public interface ClientTransport {
   /** Bytes of replies that the client has not read. */
   long unsentBytes();
 
+  /** Whether the front converts each reply to another format, which needs several copies. */
+  default boolean rewritesReplies() {
+    return false;
+  }
+
   /** Bytes of commands that were received and not yet dispatched. */
   long queryBytes();
 

@@ -1,9 +1,11 @@
 package io.pontoon.router.request;
 
-import io.pontoon.common.protocol.LongReply;
 import io.pontoon.router.audit.PendingCalls;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.ReplySlices;
 import io.pontoon.router.cluster.reply.ReplyTimes;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.read.Level;
@@ -18,7 +20,10 @@ import java.util.function.UnaryOperator;
  * A command's entry in its client's {@link ReplyQueue}. Pooled: reused when its reply has been
  * written.
  */
-public final class PendingReply implements ReplySink, Timing {
+public final class PendingReply implements ReplySink, Timing, ReplyConsumer {
+  /** A longer reply in an array of its own is written from there, as the socket takes it. */
+  private static final int COPIED_MAX = 128 << 10;
+
   /** A sink for parts that is told when a write is overdue, instead of getting the error reply. */
   public interface Follower extends ReplySink {}
 
@@ -28,7 +33,17 @@ public final class PendingReply implements ReplySink, Timing {
   public byte[] reply;
   public int offset;
   public int length;
+
+  /** The bytes that follow {@link #reply} if the reply is in slices; else null. */
+  public ReplySlices rest;
+
+  /** The heap that is taken for a long reply. Whoever keeps the reply takes this over. */
+  public long takenHeap;
+
   boolean answered;
+
+  /** Whether it was answered before an earlier one, and so counts as parked. */
+  boolean isParked;
 
   /** Its command's position among all of the client, from 1. */
   long number;
@@ -111,13 +126,22 @@ public final class PendingReply implements ReplySink, Timing {
     return false;
   }
 
-  /** Whether its reply is long and fills an array, which then is its own. */
+  /** Whether its reply is long, and is in slices or fills an array, which then is its own. */
   public boolean isLong() {
-    return isLong(reply, length);
+    return rest != null || isLong(reply, length);
   }
 
   static boolean isLong(byte[] array, int length) {
-    return length > LongReply.FROM && length == array.length;
+    return length > COPIED_MAX && length == array.length;
+  }
+
+  /** The length of the reply, including its {@link #rest}. */
+  public int totalLength() {
+    return rest == null ? length : length + rest.remaining();
+  }
+
+  long heap() {
+    return rest == null ? length : rest.heap();
   }
 
   /** Who gets a part of another reply; null when this is a whole one. */
@@ -201,8 +225,33 @@ public final class PendingReply implements ReplySink, Timing {
   }
 
   @Override
-  public boolean passesOn() {
-    return parts == null && rendering == null && delay == null;
+  public ReplyConsumer consumer() {
+    return parts == null ? this : parts.consumer();
+  }
+
+  @Override
+  public int copies(boolean isString) {
+    if (owner == null) {
+      return 1; // The command has been answered with an error, and its late reply is of no use.
+    }
+    return rendering != null || owner.transport().rewritesReplies()
+        ? LargeLimits.COPIES
+        : owner.state().trace ? 2 : 1;
+  }
+
+  @Override
+  public boolean isReady() {
+    return owner == null || owner.isClosed() || owner.replies().isNext(this);
+  }
+
+  @Override
+  public boolean takesSlices() {
+    return delay == null && copies(false) == 1;
+  }
+
+  @Override
+  public void continueWith(ReplySlices slices) {
+    rest = slices;
   }
 
   @Override

@@ -1,15 +1,19 @@
 package io.pontoon.router.request;
 
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ParkedBytes;
 import java.util.Arrays;
 
 /**
  * The replies of one client, in the order of its commands. A reply that is next in order is written
  * from the receive buffer at the end of the tick; one that came early is copied, since that buffer
- * is reused.
+ * is reused. The heap of early replies counts as parked, and that of long ready ones as taken.
  */
 public final class ReplyQueue {
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
 
+  private final LargeLimits limits;
+  private final ParkedBytes parked;
   private PendingReply head;
   private PendingReply tail;
 
@@ -18,6 +22,27 @@ public final class ReplyQueue {
 
   private int size;
   private long readyBytes;
+
+  ReplyQueue(LargeLimits limits) {
+    this.limits = limits;
+    this.parked = new ParkedBytes(limits);
+  }
+
+  /** Counts all replies that wait for this client's other commands, wherever they are kept. */
+  public ParkedBytes parked() {
+    return parked;
+  }
+
+  /** Gives back the heap of all replies, because the client has left. */
+  void close() {
+    parked.close();
+    for (PendingReply each = head; each != null; each = each.next) {
+      limits.giveBack(each.takenHeap);
+      each.takenHeap = 0;
+      each.reply = null; // The loop's pool may still refer to the entry.
+      each.rest = null;
+    }
+  }
 
   void add(PendingReply pendingReply) {
     pendingReply.next = null;
@@ -42,7 +67,11 @@ public final class ReplyQueue {
       pendingReply.reply = from;
       pendingReply.offset = offset;
       advance();
-    } else if (PendingReply.isLong(from, length)) {
+      return;
+    }
+    pendingReply.isParked = true;
+    parked.add(pendingReply.heap());
+    if (PendingReply.isLong(from, length)) {
       pendingReply.reply = from;
       pendingReply.offset = 0;
     } else if (length == OK.length
@@ -60,7 +89,15 @@ public final class ReplyQueue {
     PendingReply at = frontier;
     while (at != null && at.answered) {
       if (!at.silent) {
-        readyBytes += at.length;
+        readyBytes += at.totalLength();
+      }
+      if (at.isLong()) {
+        at.takenHeap = at.heap();
+        limits.takeAnyway(at.takenHeap);
+      }
+      if (at.isParked) {
+        at.isParked = false;
+        parked.add(-at.heap());
       }
       at = at.next;
     }
@@ -92,11 +129,13 @@ public final class ReplyQueue {
     return readyBytes;
   }
 
-  /** Of {@link #readyBytes}, those of {@linkplain PendingReply#isLong long} replies. */
-  public long readyLongBytes() {
+  /**
+   * Of {@link #readyBytes}, those of {@linkplain PendingReply#isLong long} replies above a length.
+   */
+  public long readyLongBytes(int above) {
     long bytes = 0;
     for (PendingReply each = head; each != frontier; each = each.next) {
-      bytes += !each.silent && each.isLong() ? each.length : 0;
+      bytes += !each.silent && each.isLong() && each.totalLength() > above ? each.totalLength() : 0;
     }
     return bytes;
   }
@@ -123,7 +162,7 @@ public final class ReplyQueue {
     }
     size--;
     if (!first.silent) {
-      readyBytes -= first.length;
+      readyBytes -= first.totalLength();
     }
     return first;
   }

@@ -89,6 +89,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private int pooled;
 
   private boolean full;
+  private boolean crowded;
   private boolean tickPlanned;
 
   private boolean timerArmed;
@@ -186,6 +187,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     }
     clusterClient.endTick();
     full = Math.max(clusterClient.waitingBytes(), dispatcher.queuedBytes()) > limits.waitingBytes();
+    crowded = clusterClient.large().isCrowded();
     for (int i = 0; i < fronts.size(); i++) {
       fronts.get(i).afterTick();
     }
@@ -253,6 +255,11 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     return full;
   }
 
+  /** Whether parked replies crowd the router's heap, so that pipelines must be short. */
+  boolean isCrowded() {
+    return crowded;
+  }
+
   PendingReply newPendingReply() {
     PendingReply reply = pooled > 0 ? pool[--pooled] : new PendingReply();
     reply.stopwatch = stopwatch;
@@ -267,6 +274,11 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   }
 
   public void recycle(PendingReply pendingReply) {
+    if (pendingReply.takenHeap > 0) {
+      clusterClient.large().giveBack(pendingReply.takenHeap);
+      pendingReply.takenHeap = 0;
+    }
+    pendingReply.rest = null;
     pendingReply.reply = null;
     pendingReply.rendering = null;
     pendingReply.delay = null;

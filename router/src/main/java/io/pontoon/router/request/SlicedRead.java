@@ -5,6 +5,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplySource;
 import io.pontoon.router.cluster.reply.Timing;
@@ -121,8 +122,8 @@ final class SlicedRead implements ReplySink {
   }
 
   @Override
-  public boolean passesOn() {
-    return sink.passesOn();
+  public ReplyConsumer consumer() {
+    return sink.consumer();
   }
 
   @Override

@@ -6,8 +6,8 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -64,25 +64,24 @@ record AllKeysCommand(
   }
 
   /** Writes one reply; none of these is an error. */
-  void write(List<byte[]> replies, Randomness randomness, RespWriter to) {
+  void write(List<ReplyRange> replies, Randomness randomness, ReplyComposer to) {
     if (scan != null) {
-      scan.take(replies);
+      scan.take(replies.stream().map(ReplyRange::copy).toList());
       scan.write(to);
     } else if (spec.across() == Across.RANDOM_KEY) {
-      to.raw(weightedKey(replies, randomness));
+      weightedKey(replies, randomness).addTo(to);
     } else {
-      CombinedReply.write(spec, replies.toArray(byte[][]::new), null, to);
+      CombinedReply.write(spec, replies, null, to);
     }
   }
 
   /** The groups' replies come in pairs. A last one without a size is that of the fetched values. */
-  private static byte[] weightedKey(List<byte[]> replies, Randomness randomness) {
-    byte[] chosen = replies.getFirst();
+  private static ReplyRange weightedKey(List<ReplyRange> replies, Randomness randomness) {
+    ReplyRange chosen = replies.getFirst();
     long total = 0;
     for (int i = 0; i < replies.size(); i += 2) {
-      if (!ReplyScan.isNil(replies.get(i), 0)) {
-        long keys =
-            i + 1 < replies.size() ? Math.max(1, ReplyScan.number(replies.get(i + 1), 0)) : 1;
+      if (!ReplyScan.isNil(replies.get(i).array(), replies.get(i).begin())) {
+        long keys = i + 1 < replies.size() ? Math.max(1, replies.get(i + 1).number()) : 1;
         total += keys;
         if (Long.remainderUnsigned(randomness.nextLong(), total) < keys) {
           chosen = replies.get(i);

@@ -2,10 +2,11 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.ReplyScan;
-import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
+import java.util.List;
 
 /** Makes one reply of those that several groups gave to their parts of a command. */
-public final class CombinedReply {
+final class CombinedReply {
   private CombinedReply() {}
 
   /**
@@ -15,43 +16,40 @@ public final class CombinedReply {
    * @param partOfKey which part has the command's first key, its second, and so on; needed where
    *     each key has a reply
    */
-  public static void write(CommandSpec spec, byte[][] replies, int[] partOfKey, RespWriter to) {
+  static void write(CommandSpec spec, List<ReplyRange> replies, int[] partOfKey, ReplyComposer to) {
     switch (spec.combine()) {
-      case SUM -> {
-        long sum = 0;
-        for (byte[] reply : replies) {
-          sum += ReplyScan.number(reply, 0);
-        }
-        to.integer(sum);
-      }
-      case ALL_OK, NONE, GATHER -> to.raw(replies[0]);
+      case SUM -> to.writer().integer(sum(replies));
+      case ALL_OK, NONE, GATHER -> replies.getFirst().addTo(to);
       case CONCATENATE -> concatenate(replies, to);
       case BY_KEY_ORDER -> byKey(replies, partOfKey, to);
     }
   }
 
-  private static void concatenate(byte[][] replies, RespWriter to) {
-    long elements = 0;
-    for (byte[] reply : replies) {
-      elements += ReplyScan.number(reply, 0);
+  private static long sum(List<ReplyRange> replies) {
+    long sum = 0;
+    for (ReplyRange reply : replies) {
+      sum += reply.number();
     }
-    to.array((int) elements);
-    for (byte[] reply : replies) {
-      int body = ReplyScan.afterLine(reply, 0);
-      to.raw(reply, body, reply.length - body);
+    return sum;
+  }
+
+  private static void concatenate(List<ReplyRange> replies, ReplyComposer to) {
+    to.writer().array((int) sum(replies));
+    for (ReplyRange reply : replies) {
+      to.add(reply.array(), reply.body(), reply.end() - reply.body());
     }
   }
 
-  private static void byKey(byte[][] replies, int[] partOfKey, RespWriter to) {
-    int[] at = new int[replies.length];
-    for (int i = 0; i < replies.length; i++) {
-      at[i] = ReplyScan.afterLine(replies[i], 0);
+  private static void byKey(List<ReplyRange> replies, int[] partOfKey, ReplyComposer to) {
+    int[] at = new int[replies.size()];
+    for (int i = 0; i < at.length; i++) {
+      at[i] = replies.get(i).body();
     }
-    to.array(partOfKey.length);
+    to.writer().array(partOfKey.length);
     for (int part : partOfKey) {
-      byte[] reply = replies[part];
+      byte[] reply = replies.get(part).array();
       int end = ReplyScan.after(reply, at[part]);
-      to.raw(reply, at[part], end - at[part]);
+      to.add(reply, at[part], end - at[part]);
       at[part] = end;
     }
   }

@@ -17,8 +17,11 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -72,7 +75,7 @@ public final class FanOut {
       return;
     }
     KeySplit split = new KeySplit(spec, args, submitter.clusterClient().table());
-    ScatterGather parts = new ScatterGather();
+    ScatterGather parts = new ScatterGather().composedFor(sink.consumer());
     for (int i = 0; i < split.parts(); i++) {
       parts.send(submitter, split.group(i), spec, split.argsOf(i), 0);
     }
@@ -102,9 +105,12 @@ public final class FanOut {
             Args all = withValues(spec, args, from, offset, length);
             if (all == null) {
               sink.onError(Failure.of(Signal.TooLarge.VALUES));
-            } else if (!client.compute(
-                computing, compute, flags, all, submitter.timing().timed(sink))) {
-              sink.onError(Failure.busy(computing));
+              return;
+            }
+            ReplySink computed = new Computed(client.large(), all.array().length, sink);
+            if (!client.compute(
+                computing, compute, flags, all, submitter.timing().timed(computed))) {
+              computed.onError(Failure.busy(computing));
             }
           }
 
@@ -198,8 +204,13 @@ public final class FanOut {
 
   private void finish(CommandSpec spec, byte[][] replies, int[] groupOfKey, ReplySink sink) {
     writer.truncate(0);
-    CombinedReply.write(spec, replies, groupOfKey, writer);
-    answer(sink);
+    List<ReplyRange> ranges = new ArrayList<>(replies.length);
+    for (byte[] reply : replies) {
+      ranges.add(ReplyRange.of(reply));
+    }
+    ReplyComposer whole = new ReplyComposer(writer);
+    CombinedReply.write(spec, ranges, groupOfKey, whole);
+    whole.sendTo(sink);
   }
 
   private void answer(ReplySink sink) {
@@ -225,7 +236,13 @@ public final class FanOut {
       sink.onError(Failure.of("ERR invalid cursor"));
       return;
     }
-    Runnable again = () -> client.later(() -> scan(args, submitter, sink, tries + 1));
+    HeldReplies account = HeldReplies.forParts(submitter.large(), sink.consumer());
+    ReplySink counted = account.releasedAfter(sink);
+    Runnable again =
+        () -> {
+          account.release();
+          client.later(() -> scan(args, submitter, sink, tries + 1));
+        };
     Runnable done =
         () -> {
           if (call.isStalled() && tries < TRIES_MAX) {
@@ -233,21 +250,23 @@ public final class FanOut {
             again.run();
           } else {
             writer.truncate(0);
-            call.write(writer);
-            answer(sink);
+            ReplyComposer page = new ReplyComposer(writer);
+            call.write(page);
+            page.sendTo(counted);
           }
         };
-    scanRound(call, 1, submitter, again, done, sink);
+    scanRound(call, 1, submitter, account, again, done, counted);
   }
 
   private void scanRound(
       ScanCall call,
       int width,
       Submitter submitter,
+      HeldReplies account,
       Runnable again,
       Runnable done,
       ReplySink sink) {
-    ScatterGather parts = new ScatterGather().restartWhenMoved(again);
+    ScatterGather parts = new ScatterGather().countedIn(account).restartWhenMoved(again);
     for (ScanCall.Request request : call.next(width)) {
       parts.send(submitter, request.group(), scan, request.args(), 0);
     }
@@ -255,7 +274,7 @@ public final class FanOut {
         replies -> {
           if (call.take(Arrays.asList(replies))) {
             int wider = Math.min(width * WIDENING, Slots.COUNT);
-            scanRound(call, wider, submitter, again, done, sink);
+            scanRound(call, wider, submitter, account, again, done, sink);
           } else {
             done.run();
           }

@@ -8,6 +8,8 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ final class KeyListing {
   private final List<byte[]> options;
   private final Submitter submitter;
   private final ReplySink sink;
+  private final HeldReplies account;
   private final List<byte[]> found = new ArrayList<>();
   private List<ScanRange> missing = List.of();
 
@@ -40,7 +43,8 @@ final class KeyListing {
     this.options =
         List.of(bytes("MATCH"), pattern, bytes("COUNT"), bytes(Long.toString(Long.MAX_VALUE)));
     this.submitter = submitter;
-    this.sink = sink;
+    this.account = HeldReplies.forParts(submitter.large(), sink.consumer());
+    this.sink = account.releasedAfter(sink);
   }
 
   private static byte[] bytes(String text) {
@@ -54,6 +58,7 @@ final class KeyListing {
     if (revision != table.map().rules().revision()) {
       revision = table.map().rules().revision();
       found.clear();
+      account.trimTo(0);
       missing = List.of(new ScanRange(0, Slots.COUNT, table.slotsEpoch()));
     }
     int[] groups = submitter.groups();
@@ -61,7 +66,13 @@ final class KeyListing {
     for (ScanRange each : missing) {
       asked.addAll(SlotRange.of(table, groups, each.from(), each.endSlot(), Slots.COUNT));
     }
-    ScatterGather parts = new ScatterGather().restartWhenMoved(this::stalled);
+    long kept = account.heap();
+    Runnable again =
+        () -> {
+          account.trimTo(kept);
+          stalled();
+        };
+    ScatterGather parts = new ScatterGather().countedIn(account).restartWhenMoved(again);
     asked.forEach(each -> parts.send(submitter, each.group(), scan, each.args(options), 0));
     parts.gather(replies -> take(asked, replies), sink::onError);
   }
@@ -81,9 +92,9 @@ final class KeyListing {
       }
     }
     if (missing.isEmpty()) {
-      RespWriter writer = new RespWriter(512);
-      ScanReply.writeKeys(found, writer);
-      sink.onReply(writer.array(), 0, writer.length());
+      ReplyComposer reply = new ReplyComposer(new RespWriter(512));
+      ScanReply.writeKeys(found, reply);
+      reply.sendTo(sink);
     } else if (advanced) {
       stalls = 0;
       ask();

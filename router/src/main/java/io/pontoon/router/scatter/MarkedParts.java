@@ -5,6 +5,8 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import org.jspecify.annotations.NullMarked;
@@ -70,6 +72,11 @@ public final class MarkedParts implements Submitter {
         args,
         new ReplySink() {
           @Override
+          public ReplyConsumer consumer() {
+            return sink.consumer();
+          }
+
+          @Override
           public void onUnchanged(byte[] from, int offset, int length, long shown) {
             moment = !hasReply || shown == moment ? shown : 0;
             hasReply = true;
@@ -116,6 +123,11 @@ public final class MarkedParts implements Submitter {
   @Override
   public Timing timing() {
     return session.timing();
+  }
+
+  @Override
+  public LargeLimits large() {
+    return session.large();
   }
 
   @Override

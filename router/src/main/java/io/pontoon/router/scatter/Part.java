@@ -4,7 +4,6 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -13,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The commands that one group executes for a transaction, and its replies to them. */
 @NullMarked
 public final class Part {
+  private static final byte[] NO_REPLIES = {};
+
   public final int group;
   public final CommandList commands = new CommandList();
 
@@ -23,7 +24,7 @@ public final class Part {
   public final List<byte[]> watched = new ArrayList<>();
 
   /** The replies to its commands, in an array; empty until the group has answered. */
-  public byte[] replies = new byte[0];
+  public byte[] replies = NO_REPLIES;
 
   /** The offset of the next unread reply. */
   private int at;
@@ -62,14 +63,24 @@ public final class Part {
     return Failure.in(replies, last);
   }
 
+  /** Frees the replies, which have been used. */
+  public void forgetReplies() {
+    replies = NO_REPLIES;
+  }
+
   void rewind() {
     at = replies.length == 0 ? 0 : ReplyScan.afterLine(replies, 0);
   }
 
   /** The reply to the next of its commands. */
   public byte[] next() {
+    return nextRange().copy();
+  }
+
+  /** Like {@link #next}, without a copy. */
+  ReplyRange nextRange() {
     int from = at;
     at = ReplyScan.after(replies, from);
-    return Arrays.copyOfRange(replies, from, at);
+    return new ReplyRange(replies, from, at);
   }
 }

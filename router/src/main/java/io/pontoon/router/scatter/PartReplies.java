@@ -3,9 +3,8 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.ReplyScan;
-import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,13 +59,13 @@ public final class PartReplies {
    * Writes the replies to the commands of the next transaction. All parts must have received their
    * groups' replies.
    */
-  public void write(boolean inArray, @Nullable Randomness randomness, RespWriter to) {
+  public void write(boolean inArray, @Nullable Randomness randomness, ReplyComposer to) {
     if (written == 0) {
       begin();
     }
     List<Shared> own = of(written++);
     if (inArray) {
-      to.array(own.size());
+      to.writer().array(own.size());
     }
     for (Shared each : own) {
       each.write(each.next(), randomness, to);
@@ -78,26 +77,26 @@ public final class PartReplies {
    * onValues}. For a command on all keys, that result is combined with the groups' replies for the
    * keys that were not fetched.
    */
-  public void write(byte[] onValues, Randomness randomness, RespWriter to) {
-    record Answered(Shared command, List<byte[]> replies) {}
+  public void write(byte[] onValues, Randomness randomness, ReplyComposer to) {
+    record Answered(Shared command, List<ReplyRange> replies) {}
     begin();
     Map<Integer, Answered> byPlace = new TreeMap<>();
     for (Shared each : commands) {
-      List<byte[]> replies = each.next();
+      List<ReplyRange> replies = each.next();
       if (each.ofAllKeys() != null && !replies.isEmpty()) {
         byPlace.put(each.ofAllKeys().place(), new Answered(each, replies));
       }
     }
     int at = ReplyScan.afterLine(onValues, 0);
-    to.raw(onValues, 0, at);
+    to.add(onValues, 0, at);
     for (int place = 0; at < onValues.length; place++) {
       int end = ReplyScan.after(onValues, at);
       Answered others = byPlace.get(place);
       if (others == null) {
-        to.raw(onValues, at, end - at);
+        to.add(onValues, at, end - at);
       } else {
         if (!Objects.requireNonNull(others.command.ofAllKeys()).isScan()) {
-          others.replies.add(Arrays.copyOfRange(onValues, at, end));
+          others.replies.add(new ReplyRange(onValues, at, end));
         }
         others.command.write(others.replies, randomness, to);
       }

@@ -5,6 +5,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -115,7 +116,9 @@ public final class ReplyRecipe {
     if (kind == IN_ARRAY) {
       to.array(commands.size());
     }
-    commands.forEach(each -> each.write(each.next(), null, to));
+    ReplyComposer composer = new ReplyComposer(new RespWriter(64).protocol(to.resp3()));
+    commands.forEach(each -> each.write(each.next(), null, composer));
+    to.raw(composer.toBytes());
     return true;
   }
 }

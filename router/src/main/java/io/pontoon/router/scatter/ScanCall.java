@@ -1,9 +1,9 @@
 package io.pontoon.router.scatter;
 
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -48,5 +48,5 @@ interface ScanCall {
   boolean isStalled();
 
   /** Writes the page of the replies so far. */
-  void write(RespWriter to);
+  void write(ReplyComposer to);
 }

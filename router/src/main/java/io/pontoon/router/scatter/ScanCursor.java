@@ -2,8 +2,8 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import io.pontoon.router.read.WholeNumber;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -143,7 +143,7 @@ public final class ScanCursor implements ScanCall {
   }
 
   @Override
-  public void write(RespWriter to) {
+  public void write(ReplyComposer to) {
     write(taken, to);
   }
 
@@ -161,7 +161,7 @@ public final class ScanCursor implements ScanCall {
    * Writes one page of what the groups have replied: up to the first group that has more keys, or
    * until there are COUNT of them.
    */
-  public void write(List<byte[]> replies, RespWriter to) {
+  public void write(List<byte[]> replies, ReplyComposer to) {
     int used = 0;
     int keys = 0;
     long next = 0;
@@ -171,8 +171,9 @@ public final class ScanCursor implements ScanCall {
       keys += ScanReply.keys(reply);
     }
     int index = next == 0 ? first + used : first + used - 1;
-    to.array(2);
-    to.bulk(index == groups.length ? "0" : Long.toUnsignedString(encode(groups[index], next)));
+    to.writer().array(2);
+    to.writer()
+        .bulk(index == groups.length ? "0" : Long.toUnsignedString(encode(groups[index], next)));
     ScanReply.writeKeys(replies.subList(0, used), to);
   }
 

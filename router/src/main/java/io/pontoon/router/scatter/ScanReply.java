@@ -1,7 +1,7 @@
 package io.pontoon.router.scatter;
 
 import io.pontoon.common.resp.ReplyScan;
-import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,11 +19,11 @@ final class ScanReply {
   }
 
   /** Writes the keys of all replies as one array. */
-  static void writeKeys(List<byte[]> replies, RespWriter to) {
-    to.array(replies.stream().mapToInt(ScanReply::keys).sum());
+  static void writeKeys(List<byte[]> replies, ReplyComposer to) {
+    to.writer().array(replies.stream().mapToInt(ScanReply::keys).sum());
     for (byte[] reply : replies) {
       int at = ReplyScan.afterLine(reply, keysAt(reply));
-      to.raw(reply, at, reply.length - at);
+      to.add(reply, at, reply.length - at);
     }
   }
 

@@ -3,8 +3,9 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ScatterGather {
-  /** Replies up to this total size are combined whatever the router's heap is. */
-  private static final int SMALL_BYTES_MAX = 16 << 20;
+  /** A longer reply that arrives unasked is refused while other requests crowd the heap. */
+  private static final int UNASKED_MAX = 1 << 20;
 
   private final List<Part> parts = new ArrayList<>();
   private Runnable finish = () -> {};
@@ -37,7 +38,28 @@ public final class ScatterGather {
   private @Nullable Failure failure;
   private boolean moved;
   private boolean wrote;
-  private long readBytes;
+
+  /** Counts the replies; null until a part is sent. */
+  private @Nullable HeldReplies account;
+
+  private boolean ownsAccount = true;
+  private ReplyConsumer consumer = ReplyConsumer.COPYING;
+
+  /** Like {@link #missing}, but without the parts whose replies wait at their nodes. */
+  private int unannounced = 1;
+
+  /** Sets the consumer of the reply that is composed of the parts. */
+  public ScatterGather composedFor(ReplyConsumer whole) {
+    consumer = whole;
+    return this;
+  }
+
+  /** Counts the replies in an account that the caller releases, because it keeps them. */
+  public ScatterGather countedIn(HeldReplies shared) {
+    account = shared;
+    ownsAccount = false;
+    return this;
+  }
 
   /** If a part is not executed because slots have moved, {@code again} runs instead of an error. */
   public ScatterGather restartWhenMoved(Runnable again) {
@@ -62,6 +84,10 @@ public final class ScatterGather {
 
   /** Sends the next part, with {@code flags} of {@code CommandCodec}. */
   public void send(Submitter submitter, int group, CommandSpec spec, Args args, int flags) {
+    if (account == null) {
+      account = HeldReplies.forParts(submitter.large(), consumer);
+    }
+    account.awaitsParts(true);
     Part part = new Part(submitter, spec.isWrite() ? group : Part.NO_WRITE);
     String refused = submitter.submit(group, spec, args, add(part), flags);
     if (refused != null) {
@@ -77,7 +103,14 @@ public final class ScatterGather {
   private Part add(Part part) {
     parts.add(part);
     missing.add();
+    unannounced++;
     return part;
+  }
+
+  private void countAnnouncement() {
+    if (--unannounced == 0 && account != null) {
+      account.awaitsParts(false);
+    }
   }
 
   /**
@@ -108,7 +141,11 @@ public final class ScatterGather {
           byte[][] replies = new byte[parts.size()][];
           Arrays.setAll(replies, i -> parts.get(i).reply);
           done.accept(replies);
+          if (ownsAccount && account != null) {
+            account.release();
+          }
         };
+    countAnnouncement();
     missing.run();
   }
 
@@ -122,13 +159,14 @@ public final class ScatterGather {
         "INDETERMINATE only a part of the command was executed: " + cause.text());
   }
 
-  private final class Part implements ReplySink {
+  private final class Part implements ReplySink, ReplyConsumer {
     static final int NO_WRITE = -1;
     private static final byte[] NO_REPLY = {};
 
     private final @Nullable Submitter submitter;
     private final int writtenGroup;
     private byte[] reply = NO_REPLY;
+    private boolean isAnnounced;
 
     Part(@Nullable Submitter submitter, int writtenGroup) {
       this.submitter = submitter;
@@ -136,18 +174,40 @@ public final class ScatterGather {
     }
 
     @Override
+    public ReplyConsumer consumer() {
+      return this;
+    }
+
+    @Override
+    public @Nullable HeldReplies account() {
+      return account;
+    }
+
+    @Override
+    public void onHeldByNode() {
+      announce();
+    }
+
+    private void announce() {
+      if (!isAnnounced) {
+        isAnnounced = true;
+        countAnnouncement();
+      }
+    }
+
+    @Override
     public void onReply(byte[] from, int offset, int length) {
       if (submitter != null) {
         submitter.answered();
       }
-      settle();
       Failure tooLarge = count(length);
+      settle();
       if (tooLarge != null) {
         failed(tooLarge);
         return;
       }
       Failure error = length == 0 ? null : Failure.in(from, offset);
-      reply = Arrays.copyOfRange(from, offset, offset + length);
+      reply = HeldReplies.keep(from, offset, length);
       if (error != null) {
         failed(error);
       } else {
@@ -159,14 +219,15 @@ public final class ScatterGather {
 
     /** Each part of a read may fit the heap, although the combined reply does not. */
     private @Nullable Failure count(int length) {
-      if (submitter == null || writtenGroup != NO_WRITE) {
+      if (account == null || submitter == null) {
         return null;
       }
-      readBytes += length;
-      long heap = readBytes * LargeLimits.COPIES;
-      return readBytes <= SMALL_BYTES_MAX || submitter.large().couldTake(heap)
-          ? null
-          : Failure.of(submitter.large().refusal(heap));
+      boolean isWrite = writtenGroup != NO_WRITE;
+      if (!isWrite && !isAnnounced && length > UNASKED_MAX && account.isCrowdedByOthers()) {
+        return submitter.large().failure(length);
+      }
+      Failure refusal = account.add(length);
+      return refusal != null && isWrite ? Failure.replyLost(length) : refusal;
     }
 
     @Override
@@ -192,6 +253,7 @@ public final class ScatterGather {
     }
 
     private void failed(Failure cause) {
+      announce();
       // A real error replaces a failure that only asks for the read to be repeated. Otherwise the
       // read would be retried, each time with a new deadline.
       if (failure == null || cause.isIndeterminate() || MarkedParts.mustRepeat(failure)) {
@@ -202,6 +264,7 @@ public final class ScatterGather {
     }
 
     private void settle() {
+      announce();
       if (submitter != null && writtenGroup != NO_WRITE) {
         submitter.settled(writtenGroup);
       }

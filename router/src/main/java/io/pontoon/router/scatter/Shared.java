@@ -3,7 +3,7 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.ReplyScan;
-import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -26,27 +26,27 @@ record Shared(
     List<byte[]> streams,
     @Nullable AllKeysCommand ofAllKeys) {
   /** Takes this command's reply from each of the parts that execute it. */
-  List<byte[]> next() {
-    List<byte[]> replies = new ArrayList<>();
-    of.forEach(part -> replies.add(part.next()));
+  List<ReplyRange> next() {
+    List<ReplyRange> replies = new ArrayList<>();
+    of.forEach(part -> replies.add(part.nextRange()));
     return replies;
   }
 
-  void write(List<byte[]> replies, @Nullable Randomness randomness, RespWriter to) {
-    for (byte[] reply : replies) {
-      if (ReplyScan.isError(reply, 0)) {
-        to.raw(reply);
+  void write(List<ReplyRange> replies, @Nullable Randomness randomness, ReplyComposer to) {
+    for (ReplyRange reply : replies) {
+      if (ReplyScan.isError(reply.array(), reply.begin())) {
+        reply.addTo(to);
         return;
       }
     }
     if (ofAllKeys != null) {
       ofAllKeys.write(replies, randomness, to);
     } else if (partOfKey == null) {
-      to.raw(replies.getFirst());
+      replies.getFirst().addTo(to);
     } else if (!streams.isEmpty()) {
-      StreamParts.write(streams, partOfKey, replies.toArray(byte[][]::new), to);
+      StreamParts.write(streams, partOfKey, replies, to);
     } else {
-      CombinedReply.write(spec, replies.toArray(byte[][]::new), partOfKey, to);
+      CombinedReply.write(spec, replies, partOfKey, to);
     }
   }
 }

@@ -3,9 +3,9 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -122,9 +122,9 @@ final class SlotScan implements ScanCall {
   }
 
   @Override
-  public void write(RespWriter to) {
-    to.array(2);
-    to.bulk(position == ScanRange.END ? "0" : Long.toString(base + position));
+  public void write(ReplyComposer to) {
+    to.writer().array(2);
+    to.writer().bulk(position == ScanRange.END ? "0" : Long.toString(base + position));
     ScanReply.writeKeys(page, to);
   }
 }

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -101,30 +102,33 @@ public final class StreamParts {
   }
 
   /** Writes what several groups have answered of streams, in the order in which they were named. */
-  static void write(List<byte[]> streams, int[] partOfKey, byte[][] replies, RespWriter to) {
-    int[] at = new int[replies.length];
+  static void write(
+      List<byte[]> streams, int[] partOfKey, List<ReplyRange> replies, ReplyComposer to) {
+    RespWriter writer = to.writer();
+    int[] at = new int[replies.size()];
     int found = 0;
-    for (int i = 0; i < replies.length; i++) {
-      boolean none = ReplyScan.isNil(replies[i], 0);
-      at[i] = none ? replies[i].length : ReplyScan.afterLine(replies[i], 0);
-      found += none ? 0 : (int) ReplyScan.number(replies[i], 0);
+    for (int i = 0; i < at.length; i++) {
+      ReplyRange reply = replies.get(i);
+      boolean none = ReplyScan.isNil(reply.array(), reply.begin());
+      at[i] = none ? reply.end() : reply.body();
+      found += none ? 0 : (int) reply.number();
     }
     if (found == 0) {
-      to.nilArray();
+      writer.nilArray();
       return;
     }
-    if (to.resp3()) {
-      to.map(found);
+    if (writer.resp3()) {
+      writer.map(found);
     } else {
-      to.array(found); // each with its name in an array
+      writer.array(found); // each with its name in an array
     }
     for (int i = 0; i < streams.size(); i++) {
       int part = partOfKey[i];
-      byte[] reply = replies[part];
-      if (at[part] < reply.length && isOf(streams.get(i), reply, at[part])) {
+      byte[] reply = replies.get(part).array();
+      if (at[part] < replies.get(part).end() && isOf(streams.get(i), reply, at[part])) {
         int end = ReplyScan.after(reply, at[part]);
-        end = to.resp3() ? ReplyScan.after(reply, end) : end;
-        to.raw(reply, at[part], end - at[part]);
+        end = writer.resp3() ? ReplyScan.after(reply, end) : end;
+        to.add(reply, at[part], end - at[part]);
         at[part] = end;
       }
     }

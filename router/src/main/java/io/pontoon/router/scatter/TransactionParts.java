@@ -55,6 +55,7 @@ public final class TransactionParts {
   private boolean needsAllKeys;
   boolean changes;
   private boolean needsMemory;
+  private boolean writes;
 
   private TransactionParts(RouteTable table, int[] groups) {
     this.table = table;
@@ -130,6 +131,7 @@ public final class TransactionParts {
 
   private int addWhole(CommandSpec spec, int flags, Args args, boolean alone) {
     int place = added++;
+    writes |= spec.isWrite();
     if (eventOrder != null) {
       eventOrder.add(spec, args, table.rules());
     }
@@ -317,6 +319,16 @@ public final class TransactionParts {
   /** Whether Redis refuses any of the clients' commands at {@code maxmemory}. */
   public boolean needsMemory() {
     return needsMemory;
+  }
+
+  /** Whether any of the clients' commands is a write. */
+  public boolean writes() {
+    return writes;
+  }
+
+  /** Whether a command is a SCAN, whose replies are copied while they are combined. */
+  public boolean hasScan() {
+    return !ofAllKeys.isEmpty() && ofAllKeys.stream().anyMatch(AllKeysCommand::isScan);
   }
 
   /** Whether there is anything to be done. */

@@ -34,6 +34,8 @@ final class Lookahead {
   private static final int WINDOW_MAX = 8192;
   private static final int ROUND_TRIPS_MIN = 16;
   private static final int REPLIES_BYTES_MAX = 32 << 20;
+  private static final int UNCOUNTED_BYTES_MAX = 2 << 20;
+  private static final int GUESS_BYTES_MAX = 1 << 20;
   private static final int PATIENCE_MAX = 1024;
   private static final int EARLY_MEETINGS_MAX = 3;
 
@@ -75,7 +77,10 @@ final class Lookahead {
   private final Origin origin;
 
   /** The replies that the real run has received, up to a limit. */
-  private final ByteWriter replies = new ByteWriter(0);
+  private ByteWriter replies = new ByteWriter(0);
+
+  /** Whether the replies have exceeded their limit, so that no new scout can replay them. */
+  private boolean hasTooMany;
 
   /** The guessed reply for each command ID. */
   private final Map<Integer, Guess> guesses = new HashMap<>();
@@ -115,6 +120,11 @@ final class Lookahead {
     return replies.length();
   }
 
+  /** The heap for the recorded replies, if they exceed what {@link RunningScripts} allows for. */
+  long largeHeapBytes() {
+    return replies.length() > UNCOUNTED_BYTES_MAX ? replies.array().length : 0;
+  }
+
   /**
    * Records the reply that the real run is about to get. If this method returns true, the real run
    * must wait for {@code then}, which is called in a later turn of the loop.
@@ -148,7 +158,7 @@ final class Lookahead {
     long catchingUp = (run.steps() + calls * STEPS_OF_CALL) / STEPS_OF_ROUND_TRIP;
     long roundTrips = trials - trialsAtStart;
     if (roundTrips < patience * (ROUND_TRIPS_MIN + catchingUp)
-        || replies.length() > REPLIES_BYTES_MAX
+        || hasTooMany
         || !planner.mayPrefetch()) {
       return false;
     }
@@ -161,11 +171,19 @@ final class Lookahead {
 
   private void record(ScriptRun run, byte[] reply) {
     calls++;
-    if (replies.length() <= REPLIES_BYTES_MAX) {
+    long total = (long) replies.length() + reply.length;
+    // Only speed depends on the recording, so it ends instead of failing the script.
+    if (total > REPLIES_BYTES_MAX || (total > UNCOUNTED_BYTES_MAX && !planner.mayHold(2 * total))) {
+      hasTooMany = true;
+      replies = new ByteWriter(0);
+    }
+    if (!hasTooMany) {
       int at = replies.extend(reply.length);
       System.arraycopy(reply, 0, replies.array(), at, reply.length);
     }
-    if (run.isResultUsed() && !ReplyScan.isError(reply, 0)) {
+    if (reply.length > GUESS_BYTES_MAX) {
+      guesses.remove(run.command().id());
+    } else if (run.isResultUsed() && !ReplyScan.isError(reply, 0)) {
       boolean isPage = reply[0] == '*' && reply.length > PAGE_BYTES && run.args().count() > 0;
       guesses.put(run.command().id(), new Guess(reply, isPage ? run.args().bytes(0) : null));
     }

@@ -3,6 +3,7 @@ package io.pontoon.router.script;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,16 +39,16 @@ public final class PublishingReply {
     if (counts.isEmpty()) {
       return reply;
     }
-    RespWriter to = new RespWriter(reply.length);
+    ReplyComposer to = new ReplyComposer(new RespWriter(256));
     int at = ReplyScan.afterLine(reply, 0);
-    to.raw(reply, 0, at);
+    to.add(reply, 0, at);
     for (int place = 0; at < reply.length; place++) {
       int end = ReplyScan.after(reply, at);
       byte[] count = counts.get(place);
       if (count == null) {
-        to.raw(reply, at, end - at);
+        to.add(reply, at, end - at);
       } else {
-        to.raw(count);
+        to.add(count);
       }
       at = end;
     }

@@ -139,6 +139,9 @@ public final class ScriptProcedure implements Procedure {
     /** Heap of the plan for what has run before this script. */
     private final long plannedBefore;
 
+    /** Heap of the replies to what has run before this script. */
+    private final long heldBefore;
+
     private final KeyNames keyNames = new KeyNames();
     private int database = firstDatabase;
     private long stepsOfCalls;
@@ -163,6 +166,7 @@ public final class ScriptProcedure implements Procedure {
       this.permit = permit;
       this.result = result;
       this.plannedBefore = planner.heapBytes();
+      this.heldBefore = planner.heldBytes();
       this.memoryMax = permit.memoryMax();
       this.script = start();
       this.lookahead = new Lookahead(planner, this);
@@ -391,7 +395,8 @@ public final class ScriptProcedure implements Procedure {
       stepsOfCalls += reply.length / BYTES_OF_STEP;
       boolean looksAhead = lookahead.replied(script, reply, proceed);
       script.reply(reply, 0, reply.length);
-      if (looksAhead) {
+      // From here on the reply counts as the script's Lua memory.
+      if (!planner.holdOnly(heldBefore + lookahead.largeHeapBytes()) || looksAhead) {
         return;
       }
       if (proceeds) {

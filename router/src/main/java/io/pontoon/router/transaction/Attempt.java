@@ -3,9 +3,12 @@ package io.pontoon.router.transaction;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
-import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,10 +19,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public abstract class Attempt<T extends QueuedTransaction<T>> implements PrepareRound.Owner {
+  private static final Failure REPLIES_REFUSED =
+      Failure.of(
+          "INDETERMINATE the transaction may have been executed, but its replies do not fit the"
+              + " router's heap (-Xmx)");
+
   protected final TransactionContext context;
   protected final TransactionBatch<T> batch;
   protected final T first;
   protected final PrepareRound round;
+
+  /** Counts the replies that this attempt holds. */
+  protected final HeldReplies account;
 
   /** The joint timing of all commands of the batch. */
   final Timing ofMembers;
@@ -37,6 +48,9 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     this.first = batch.first();
     this.ofMembers = JointTiming.of(batch.members());
     this.began = context.loop.now();
+    this.account =
+        new HeldReplies(
+            context.loop.clusterClient().large(), ReplyConsumer.COPYING, LargeLimits.COPIES);
     this.round = new PrepareRound(endings, this);
     context.migrationPauses.renew(batch.aborts, first.deadline, round::isOver);
   }
@@ -55,6 +69,30 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   @Override
   public final Timing timing() {
     return isOver() ? Timing.NONE : ofMembers;
+  }
+
+  @Override
+  public final HeldReplies account() {
+    return account;
+  }
+
+  /** Whether a commit may change anything. */
+  protected abstract boolean writes();
+
+  /**
+   * Once the final parts are sent, the groups may commit by themselves. The refusal is then true
+   * only for a transaction that changes nothing.
+   */
+  @Override
+  public final void onRepliesRefused(int group, Failure refusal) {
+    if (!round.isPreparing()) {
+      failed(refusal);
+    } else if (writes()) {
+      onNoVote(group, REPLIES_REFUSED);
+    } else {
+      round.resolve();
+      batch.fail(refusal);
+    }
   }
 
   /** Called when another transaction holds some keys of the group's part. */
@@ -195,14 +233,27 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
       }
 
       @Override
+      public ReplyConsumer consumer() {
+        return new ReplyConsumer() {
+          @Override
+          public HeldReplies account() {
+            return account;
+          }
+        };
+      }
+
+      @Override
       public void onReply(byte[] from, int offset, int length) {
         if (isOver()) {
           return;
         }
         Veto veto = Veto.in(from, offset, length);
         progressed();
-        if (veto == null) {
-          then.accept(Arrays.copyOfRange(from, offset, offset + length));
+        Failure refusal = veto == null ? account.add(length) : null;
+        if (refusal != null) {
+          failed(refusal);
+        } else if (veto == null) {
+          then.accept(HeldReplies.keep(from, offset, length));
         } else if (veto instanceof Veto.Rejected(Failure failure)) {
           rejected.accept(failure);
         } else {
@@ -213,7 +264,8 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
       @Override
       public void onError(Failure failure) {
         if (!isOver()) {
-          failed(failure.isIndeterminate() ? TransactionContext.silent(group) : failure);
+          Failure cause = Objects.requireNonNullElse(account.refusal(), failure);
+          failed(cause.isIndeterminate() ? TransactionContext.silent(group) : cause);
         }
       }
 

@@ -8,10 +8,10 @@ import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.SlowCall;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.Part;
 import io.pontoon.router.scatter.TransactionParts;
@@ -185,7 +185,16 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
     return context.compound.isTransaction(spec);
   }
 
-  private boolean isRun() {
+  /** The heap that its clients need for each byte of the groups' replies. */
+  int copies() {
+    int copies = 1;
+    for (Command each : commands) {
+      copies = Math.max(copies, ReplyComposer.copiesFor(each.sink().consumer()));
+    }
+    return copies;
+  }
+
+  boolean isRun() {
     return commands.size() > 1;
   }
 
@@ -234,10 +243,13 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
     }
   }
 
-  /** {@code onValues}: what was answered on values that were fetched; null for none. */
-  void committed(TransactionParts parts, byte[] onValues) {
+  /**
+   * @param onValues what was answered on values that were fetched; null for none
+   * @param isSoleReply whether no other reply is in the parts' arrays, which it may then keep
+   */
+  void committed(TransactionParts parts, byte[] onValues, boolean isSoleReply) {
     for (Command each : commands) {
-      RespWriter writer = context.writer(session.resp3());
+      ReplyComposer writer = new ReplyComposer(context.writer(session.resp3()));
       if (onValues == null) {
         parts
             .replies()
@@ -245,8 +257,12 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
       } else {
         parts.replies().write(onValues, context.randomness, writer);
       }
-      byte[] reply = writer.toBytes();
-      each.sink().onReply(reply, 0, reply.length);
+      if (isSoleReply) {
+        writer.sendTo(each.sink());
+      } else {
+        byte[] reply = writer.toBytes();
+        each.sink().onReply(reply, 0, reply.length);
+      }
     }
   }
 

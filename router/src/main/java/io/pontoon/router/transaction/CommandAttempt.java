@@ -6,9 +6,12 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.cluster.reply.ReplyComposer;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.scatter.Part;
 import io.pontoon.router.scatter.ReplyRecipe;
@@ -16,6 +19,8 @@ import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.PrepareRound.Order;
 import io.pontoon.router.transaction.transfer.Transfer;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +36,9 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
 
   /** How often parts are sent again between two staged pieces. */
   private static final int REPEATS_MAX = 20;
+
+  /** A fetched value that is stored again is also copied into a part, and that into a batch. */
+  private static final int STORED_COPIES = LargeLimits.COPIES + 2;
 
   /** What the parts are for. Most transactions only {@link #EXECUTE}. */
   private enum Stage {
@@ -62,6 +70,9 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   /** After a commit that executes the commands: the groups whose replies are awaited. */
   private int unanswered;
 
+  /** After such a commit: the groups whose replies have arrived, or wait at their nodes. */
+  private final Set<Integer> announced = new TreeSet<>();
+
   CommandAttempt(Endings endings, CommandBatch history, TransactionParts parts) {
     super(endings, history.batch);
     this.endings = endings;
@@ -80,6 +91,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
       batch.release();
       return;
     }
+    account.copies(copies());
     parts.parts().forEach(part -> round.enlist(part.group));
     ask(
         transfer != null
@@ -88,12 +100,38 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
         history.contended ? Order.ASCENDING : Order.LEADERLESS_FIRST);
   }
 
+  /** Whether the groups' replies make up one reply, which may then refer to them. */
+  private boolean hasOneReply() {
+    return batch.members().size() == 1 && !first.isRun();
+  }
+
+  private int copies() {
+    if (transfer != null || first.numbered != null) {
+      return transfer != null && parts.writes() ? STORED_COPIES : LargeLimits.COPIES;
+    }
+    int copies = hasOneReply() && !parts.hasScan() ? 1 : 2;
+    for (ClientTransaction each : batch.members()) {
+      copies = Math.max(copies, each.copies());
+    }
+    return copies;
+  }
+
+  @Override
+  protected boolean writes() {
+    return parts.writes() || first.numbered != null;
+  }
+
   /** Asks again; the groups hold the keys. */
   private void ask(Stage next) {
     ask(next, Order.NO_WAIT);
   }
 
   private void ask(Stage next, Order order) {
+    if (next == Stage.TRANSFER) {
+      account.resize(0); // The new replies replace those of the last round.
+    } else if (next != Stage.KEEP_REPLY) {
+      account.reuseReservation();
+    }
     stage = next;
     switch (next) {
       case TRANSFER -> round.lock(order, () -> take(transfer.next()));
@@ -155,8 +193,10 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
       case Transfer.AskAgain _ -> ask(Stage.TRANSFER);
       case Transfer.NeedsKeys _ -> fetchMoreKeys();
       case Transfer.Decided decided -> execute(decided.reply());
-      case Transfer.Evaluate(Args command) ->
-          evaluate(round.groups().getFirst(), first.session.resp3(), command, this::resume);
+      case Transfer.Evaluate(Args command) -> {
+        account.reuseReservation();
+        evaluate(round.groups().getFirst(), first.session.resp3(), command, this::resume);
+      }
       case Transfer.Stage(int group, Args piece) -> stage(group, piece);
     }
   }
@@ -214,7 +254,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
 
   /** All but the client's session have granted their parts: it gets the reply to keep. */
   private void keepReply() {
-    RespWriter writer = context.writer(first.session.resp3());
+    ReplyComposer writer = new ReplyComposer(context.writer(first.session.resp3()));
     parts.replies().write(first.isExec(), context.randomness, writer);
     byte[] result = writer.toBytes();
     if (first.findsNothing(result)) {
@@ -235,8 +275,11 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   private void commit() {
     if (parts.needsAllKeys() && parts.replies().areAwaited()) {
       unanswered = parts.parts().size();
+      account.resize(0);
+      account.awaitsParts(true);
       round.commitForReplies(parts.eventOrder(), this);
     } else {
+      batch.replied(account.heap());
       round.commit(parts.eventOrder(), this::answerAll);
       batch.release();
     }
@@ -244,17 +287,45 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
 
   private void answerAll() {
     if (reply == null) {
-      batch.members().forEach(each -> each.committed(parts, null));
+      batch.members().forEach(each -> each.committed(parts, null, hasOneReply()));
     } else {
       first.sink.onReply(reply, 0, reply.length);
     }
   }
 
   @Override
+  public ReplyConsumer commitConsumer(int group) {
+    return unanswered <= 0
+        ? ReplyConsumer.IN_PLACE
+        : new ReplyConsumer() {
+          @Override
+          public HeldReplies account() {
+            return account;
+          }
+
+          @Override
+          public void onHeldByNode() {
+            announced(group);
+          }
+        };
+  }
+
+  private void announced(int group) {
+    announced.add(group);
+    account.awaitsParts(announced.size() < parts.parts().size());
+  }
+
+  @Override
   public void carriedOut(int group, byte[] replies) {
+    announced(group);
+    if (account.add(replies.length) != null) {
+      isSilent(group);
+      return;
+    }
     parts.part(group).replies = replies;
     if (--unanswered == 0) {
-      first.committed(parts, reply);
+      first.committed(parts, reply, reply == null);
+      account.release();
       batch.release();
     }
   }
@@ -268,11 +339,18 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   public void isSilent(int group) {
     if (unanswered > 0) {
       unanswered = 0;
-      first.sink.onError(
-          Failure.of(
-              "INDETERMINATE the transaction was executed, but group "
-                  + group
-                  + " did not return the replies"));
+      account.release();
+      Failure refusal = account.refusal();
+      if (refusal != null && !writes()) {
+        first.fail(refusal);
+      } else {
+        first.sink.onError(
+            Failure.of(
+                "INDETERMINATE the transaction was executed, but "
+                    + (refusal == null
+                        ? "group " + group + " did not return the replies"
+                        : "its replies do not fit the router's heap (-Xmx)")));
+      }
       batch.release();
     }
   }

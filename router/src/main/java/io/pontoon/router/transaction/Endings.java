@@ -6,11 +6,12 @@ import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -30,6 +31,11 @@ public final class Endings {
   /** Gets the replies of parts that are carried out only when they are committed. */
   interface Listener {
     void carriedOut(int group, byte[] replies);
+
+    /** See {@link ReplySink#consumer}. */
+    default ReplyConsumer commitConsumer(int group) {
+      return ReplyConsumer.COPYING;
+    }
 
     /** The group does not tell what it has answered. */
     void isSilent(int group);
@@ -244,10 +250,17 @@ public final class Endings {
     }
 
     @Override
+    public ReplyConsumer consumer() {
+      return ending.listener == null
+          ? ReplyConsumer.IN_PLACE
+          : ending.listener.commitConsumer(group);
+    }
+
+    @Override
     public void onReply(byte[] from, int offset, int length) {
       if (ending.listener != null) {
         if (from[offset] == '*') {
-          ending.listener.carriedOut(group, Arrays.copyOfRange(from, offset, offset + length));
+          ending.listener.carriedOut(group, HeldReplies.keep(from, offset, length));
         } else {
           ending.listener.isSilent(group);
         }

@@ -6,12 +6,13 @@ import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -128,6 +129,22 @@ public final class PrepareRound {
      */
     void onNoVote(int group, Failure failure);
 
+    /** The account that counts the groups' replies; null if they are always short. */
+    default @Nullable HeldReplies account() {
+      return null;
+    }
+
+    /**
+     * Called instead of {@link #onNoVote} when a group has answered, but the router has no heap for
+     * its replies. {@code refusal} says that nothing was executed.
+     */
+    default void onRepliesRefused(int group, Failure refusal) {
+      onNoVote(group, refusal);
+    }
+
+    /** The last call, when the round is committed, aborted or in doubt. */
+    default void onOver() {}
+
     /** Whether the round resends a part that its group has refused because slots have moved. */
     default boolean repeatsMovedPart() {
       return false;
@@ -164,6 +181,12 @@ public final class PrepareRound {
   /** The number of outstanding votes in the current wave. */
   private int missing;
 
+  /**
+   * The number of votes that nodes hold because they are long. The next wave does not wait for
+   * them, so that the heap for all of them can be reserved at once.
+   */
+  private int unfetched;
+
   /** The number by which the groups know the transaction; 0 until the first group is asked. */
   private long number;
 
@@ -187,6 +210,19 @@ public final class PrepareRound {
     }
     phase = next;
     endings.context().loop.transactionMeters().entered(next);
+    if (next == Phase.ABORTED || next == Phase.IN_DOUBT) {
+      releaseAccount();
+    }
+    if (isOver()) {
+      owner.onOver();
+    }
+  }
+
+  private void releaseAccount() {
+    HeldReplies account = owner.account();
+    if (account != null) {
+      account.release();
+    }
   }
 
   public boolean isOver() {
@@ -262,12 +298,16 @@ public final class PrepareRound {
 
   private void askNextWave() {
     List<Integer> wave = waves.poll();
-    if (wave == null) {
-      enter(phase == Phase.LOCKING ? Phase.LOCKED : Phase.PREPARED);
-      allGranted.run();
-    } else {
+    HeldReplies account = owner.account();
+    if (account != null) {
+      account.awaitsParts(wave != null);
+    }
+    if (wave != null) {
       missing = wave.size();
       wave.forEach(this::send);
+    } else if (unfetched == 0) {
+      enter(phase == Phase.LOCKING ? Phase.LOCKED : Phase.PREPARED);
+      allGranted.run();
     }
   }
 
@@ -320,9 +360,11 @@ public final class PrepareRound {
         flags, endings.self(), number, index, watch, part.watched().size(), groups());
   }
 
-  private void granted(int group, byte[] replies) {
+  private void granted(int group, byte[] replies, boolean wasHeld) {
     owner.onGranted(group, replies);
-    if (!isOver() && --missing == 0) {
+    unfetched -= wasHeld ? 1 : 0;
+    missing -= wasHeld ? 0 : 1;
+    if (!isOver() && missing == 0) {
       askNextWave();
     }
   }
@@ -348,16 +390,21 @@ public final class PrepareRound {
    */
   public void commit(@Nullable EventOrder events, Runnable answer) {
     enter(Phase.COMMITTED);
+    Runnable counted =
+        () -> {
+          answer.run();
+          releaseAccount();
+        };
     if (number == 0) {
-      answer.run();
+      counted.run();
     } else {
-      endings.commitSoon(number, List.copyOf(asked), events, answer);
+      endings.commitSoon(number, List.copyOf(asked), events, counted);
     }
   }
 
   /**
    * Commits a transaction whose commands the groups execute only at the commit. {@code listener}
-   * receives the groups' replies.
+   * receives the groups' replies, and must release the owner's account.
    */
   void commitForReplies(@Nullable EventOrder events, Endings.Listener listener) {
     enter(Phase.COMMITTED);
@@ -391,8 +438,9 @@ public final class PrepareRound {
   }
 
   /** A group's reply to its part. */
-  private final class Vote implements ReplySink {
+  private final class Vote implements ReplySink, ReplyConsumer {
     private final int group;
+    private boolean isHeld;
 
     Vote(int group) {
       this.group = group;
@@ -404,13 +452,42 @@ public final class PrepareRound {
     }
 
     @Override
+    public ReplyConsumer consumer() {
+      return this;
+    }
+
+    @Override
+    public @Nullable HeldReplies account() {
+      return owner.account();
+    }
+
+    @Override
+    public void onHeldByNode() {
+      if (!isOver() && !isHeld) {
+        isHeld = true;
+        unfetched++;
+        if (--missing == 0) {
+          askNextWave();
+        }
+      }
+    }
+
+    @Override
     public void onReply(byte[] from, int offset, int length) {
       if (isOver()) {
         return;
       }
       Veto veto = Veto.in(from, offset, length);
+      HeldReplies account = owner.account();
       if (veto == null) {
-        granted(group, Arrays.copyOfRange(from, offset, offset + length));
+        Failure refusal = account == null ? null : account.add(length);
+        if (refusal == null) {
+          granted(group, HeldReplies.keep(from, offset, length), isHeld);
+        } else {
+          owner.onRepliesRefused(group, refusal);
+        }
+      } else if (isHeld && veto instanceof Veto.Rejected(Failure lost) && lost.isIndeterminate()) {
+        onError(lost);
       } else {
         vetoed(group, veto);
       }
@@ -421,7 +498,11 @@ public final class PrepareRound {
       if (isOver()) {
         return;
       }
-      if (failure.isIndeterminate()) {
+      HeldReplies account = owner.account();
+      Failure refusal = isHeld && account != null ? account.refusal() : null;
+      if (refusal != null) {
+        owner.onRepliesRefused(group, refusal);
+      } else if (isHeld || failure.isIndeterminate()) { // A vote that was held may be a grant.
         owner.onNoVote(group, failure);
       } else {
         vetoed(group, new Veto.Failed(failure));

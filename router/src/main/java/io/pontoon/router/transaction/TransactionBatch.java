@@ -113,6 +113,13 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     release();
   }
 
+  /** Records the heap of the batch's replies; see {@link TransactionQueue.Batch#replied}. */
+  public void replied(long heap) {
+    if (claim != null) {
+      claim.replied(heap);
+    }
+  }
+
   /** Ends this batch, and queues its members again by the keys that they have now. */
   public void requeue() {
     members.forEach(driver::enqueue);

@@ -23,6 +23,9 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
   private static final int MEMBERS_MAX = 256;
   private static final int BYTES_MAX = 256 << 10;
 
+  /** The expected heap for the replies of a batch, which must all be held at once. */
+  private static final int REPLY_HEAP_MAX = 4 << 20;
+
   /** One client's transaction. */
   interface Member<T> {
     /** Its keys, and whether it may change them; the same while it waits. */
@@ -39,6 +42,13 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
     private final List<T> members = new ArrayList<>();
     private final Map<ByteBuffer, Boolean> keys = new LinkedHashMap<>();
     private int bytes;
+    private int nextMembersMax = MEMBERS_MAX;
+
+    /** Limits the batches that wait for this one, since their replies are probably as long. */
+    void replied(long heap) {
+      nextMembersMax =
+          Math.clamp((long) REPLY_HEAP_MAX * members.size() / Math.max(1, heap), 1, MEMBERS_MAX);
+    }
 
     List<T> members() {
       return members;
@@ -104,16 +114,20 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
         anyWanted |= wanted.containsKey(key);
       }
     }
-    return anyWanted ? next() : List.of();
+    return anyWanted ? next(batch.nextMembersMax) : List.of();
   }
 
   /** Lets those leave who need wait no longer. */
   List<Batch<T>> next() {
+    return next(MEMBERS_MAX);
+  }
+
+  private List<Batch<T>> next(int membersMax) {
     List<Batch<T>> leaving = new ArrayList<>();
     Set<ByteBuffer> passed = new HashSet<>();
     for (Iterator<T> each = waiting.iterator(); each.hasNext(); ) {
       T member = each.next();
-      Batch<T> batch = batchFor(member, leaving, passed);
+      Batch<T> batch = batchFor(member, leaving, passed, membersMax);
       if (batch == null) {
         passed.addAll(member.keys().keySet());
         continue;
@@ -134,7 +148,8 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
    *
    * @param passed keys of those before it that wait on
    */
-  private Batch<T> batchFor(T member, List<Batch<T>> leaving, Set<ByteBuffer> passed) {
+  private Batch<T> batchFor(
+      T member, List<Batch<T>> leaving, Set<ByteBuffer> passed, int membersMax) {
     Batch<T> joint = null;
     for (Map.Entry<ByteBuffer, Boolean> key : member.keys().entrySet()) {
       if (passed.contains(key.getKey())) {
@@ -152,7 +167,7 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
     if (joint == null) {
       return new Batch<>();
     }
-    boolean fits = joint.members.size() < MEMBERS_MAX && joint.bytes + member.bytes() <= BYTES_MAX;
+    boolean fits = joint.members.size() < membersMax && joint.bytes + member.bytes() <= BYTES_MAX;
     return fits && leaving.contains(joint) && member.mayJoin(joint.members.getFirst())
         ? joint
         : null;

@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.router.cluster.reply.LargeLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ class ReplyQueueTest {
   @Property(tries = 500)
   void releasesInOrderWhateverTheOrderOfAnswers(@ForAll long seed) {
     Random random = new Random(seed);
-    ReplyQueue queue = new ReplyQueue();
+    ReplyQueue queue = new ReplyQueue(new LargeLimits(LargeLimits.PIECE_BYTES, 64 << 20));
     List<PendingReply> open = new ArrayList<>();
     StringBuilder written = new StringBuilder();
     StringBuilder expected = new StringBuilder();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +40,7 @@ class ScanCursorTest {
 
   /** The cursor, then the keys. */
   private static List<String> page(ScanCursor cursor, byte[]... replies) {
-    RespWriter writer = new RespWriter(64);
+    ReplyComposer writer = new ReplyComposer(new RespWriter(64));
     cursor.write(List.of(replies), writer);
     return new String(writer.toBytes(), StandardCharsets.US_ASCII)
         .lines()

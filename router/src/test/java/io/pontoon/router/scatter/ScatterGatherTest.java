@@ -8,8 +8,8 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class ScatterGatherTest {
 
         @Override
         public LargeLimits large() {
-          return new LargeLimits(LargeLimits.PIECE_BYTES, 128 << 20);
+          return new LargeLimits(LargeLimits.PIECE_BYTES, 256 << 20);
         }
 
         @Override
@@ -108,9 +108,9 @@ class ScatterGatherTest {
 
   @Test
   void aReadIsRefusedIfOnlyItsPartsFitTheHeap() {
-    byte[] reply = Arrays.copyOf(OK, 10 << 20);
+    byte[] reply = Arrays.copyOf(OK, 20 << 20);
     ask("mget");
-    parts.forEach(part -> part.onReply(reply, 0, 9 << 20));
+    parts.forEach(part -> part.onReply(reply, 0, 18 << 20));
     assertEquals(List.of("+OK\r\n"), said);
     parts.clear();
     ask("mget");

@@ -2,7 +2,7 @@ package io.pontoon.router.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.request.Clients;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -35,7 +35,7 @@ class SharedByLoopsTest {
 
   @Test
   void heapForLargeCommands() {
-    LargeLimits limits = new LargeLimits(1, 16_000);
-    assertEquals(9_000, granted(40_000, i -> limits.take(1)));
+    LargeLimits limits = new LargeLimits(1, 16_000L << 14);
+    assertEquals(9_000, granted(40_000, i -> limits.take(1 << 14)));
   }
 }

@@ -111,6 +111,7 @@ final class FrameBodies {
     all.put(Frame.REPLY_FETCH, LongReply.Fetch::read);
     all.put(Frame.REPLY_PIECE, LongReply.Piece::read);
     all.put(Frame.PAUSE, message(PeerPauses.Pause.class));
+    all.put(Frame.INLINE_LIMIT, message(LongReply.InlineLimit.class));
     all.put(Frame.LOAD_REQUEST, body -> {});
     all.put(Frame.LOAD_REPORT, message(LoadReport.class));
     all.put(Frame.PROGRESS, message(NodeProgress.class));

@@ -1,7 +1,7 @@
 package io.pontoon.common.command.option;
 
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.codec.WhenAbsent;
+import io.pontoon.common.topology.ClusterVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -49,7 +49,8 @@ final class StreamTrim {
    * them, and there may be others.
    */
   static StreamTrim parse(Execution x, boolean adds) {
-    StreamTrim trim = new StreamTrim(x.keyspace.encodings().streamNodeEntries(), x.settings().followsVersion11());
+    StreamTrim trim =
+        new StreamTrim(x.keyspace.encodings().streamNodeEntries(), x.settings().followsVersion11());
     int i = 1;
     for (int next = i; i < x.args.count(); i = next) {
       next = trim.option(x, i, adds);
@@ -208,7 +209,8 @@ final class StreamTrim {
     StreamId from = StreamId.MIN;
     boolean more = true;
     while (more && (by == By.ID || stream.length() > lengthMax)) {
-      List<StreamId> node = countsBytes ? nodeAt(stream, from, nodeEntries - size) : ids(stream, from, size);
+      List<StreamId> node =
+          countsBytes ? nodeAt(stream, from, nodeEntries - size) : ids(stream, from, size);
       if (node.isEmpty() || before - stream.length() + node.size() > most) {
         break;
       }

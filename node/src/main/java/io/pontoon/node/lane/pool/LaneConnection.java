@@ -8,6 +8,7 @@ import io.pontoon.common.protocol.FaultReply;
 import io.pontoon.common.protocol.FaultRequest;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.topology.ClientPorts;
@@ -126,6 +127,7 @@ final class LaneConnection implements PeerHandler {
           toLane(lane, from, kind, body.slice());
         }
       }
+      case Frame.INLINE_LIMIT -> onInlineLimit(Frame.message(LongReply.InlineLimit.class, body));
       case Frame.PROGRESS -> onProgress(from, body);
       case Frame.FAULT -> { // with fault.command on, these do not get here
         long id = Frame.message(FaultRequest.class, body).id();
@@ -140,6 +142,13 @@ final class LaneConnection implements PeerHandler {
           statuses.accept(from, Frame.message(NodeStatus.Request.class, body));
       default -> nodeMessageHandler.onFrame(from, kind, body);
     }
+  }
+
+  private void onInlineLimit(LongReply.InlineLimit limit) {
+    if (replies == null) {
+      throw new IllegalArgumentException("only routers limit replies");
+    }
+    Arrays.stream(replies).forEach(outbox -> outbox.limitInline(limit.bytes()));
   }
 
   private void onProgress(PeerChannel from, ByteBuf body) {

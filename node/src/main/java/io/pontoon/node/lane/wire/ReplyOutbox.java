@@ -3,6 +3,7 @@ package io.pontoon.node.lane.wire;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.replica.batch.BatchReply;
@@ -57,9 +58,23 @@ public final class ReplyOutbox {
     private final PeerChannel channel;
     private ByteBuf frame;
     private long jointRound;
+    private long sentInCycle;
+
+    /** The lane that reads the connection sets it. */
+    private volatile int inlineLimit = LongReply.InlineLimit.NONE;
 
     private Router(PeerChannel channel) {
       this.channel = channel;
+    }
+
+    /** Any thread. */
+    public void limitInline(int bytes) {
+      inlineLimit = bytes;
+    }
+
+    @Override
+    public int inlineRoom() {
+      return Math.clamp(inlineLimit - sentInCycle, 0, Integer.MAX_VALUE);
     }
 
     /** The request id of the latest joint round that the lane has taken from this connection. */
@@ -81,6 +96,7 @@ public final class ReplyOutbox {
         // it was applied
       }
       int size = ReplyBatch.HEADER + reply.length();
+      sentInCycle += size;
       if (frame != null && size > LARGE_BYTES) {
         send(); // short replies do not wait for long ones
         frame = Frame.begin(channel.alloc(), Frame.REPLY, size);
@@ -131,6 +147,7 @@ public final class ReplyOutbox {
     }
 
     private void flush() {
+      sentInCycle = 0;
       if (frame != null) {
         send();
       }

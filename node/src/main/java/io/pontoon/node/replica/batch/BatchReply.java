@@ -37,6 +37,11 @@ public record BatchReply(
     default boolean isOpen() {
       return true;
     }
+
+    /** The reply bytes that the router still takes unasked in this cycle. */
+    default int inlineRoom() {
+      return Integer.MAX_VALUE;
+    }
   }
 
   /** The same with an array of its own. */

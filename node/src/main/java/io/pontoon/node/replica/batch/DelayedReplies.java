@@ -39,9 +39,17 @@ public final class DelayedReplies {
   /** Returns an origin that holds back the batch's reply here. */
   public BatchOrigin hold(BatchOrigin batchOrigin) {
     return batchOrigin.to(
-        reply -> {
-          bytes += reply.length();
-          held.add(new Held(batchOrigin, reply.copy()));
+        new BatchReply.Sink() {
+          @Override
+          public void reply(BatchReply reply) {
+            bytes += reply.length();
+            held.add(new Held(batchOrigin, reply.copy()));
+          }
+
+          @Override
+          public int inlineRoom() {
+            return Math.clamp(batchOrigin.sink().inlineRoom() - bytes, 0, Integer.MAX_VALUE);
+          }
         });
   }
 

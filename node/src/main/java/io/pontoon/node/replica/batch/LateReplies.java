@@ -124,14 +124,16 @@ public final class LateReplies {
   }
 
   /** Sends what has got its reply, where the way is known; routers ask for the rest. */
-  public void send() {
+  public void send(LongReplies held) {
     List<Command> replied = blocked.takeReplied();
     for (Command command : replied) {
       Connection connection = connections.get(command.from().id());
       if (connection != null && command.told() != null) {
         replies.clear();
         replies.addLate(command.id(), command.told());
-        connection.origin.late(replies, executions.getOrDefault(command.id(), BatchTimes.UNKNOWN));
+        connection.origin.late(
+            InlineReplies.ofLate(replies, connection.origin, held),
+            executions.getOrDefault(command.id(), BatchTimes.UNKNOWN));
       }
     }
     executions.clear();

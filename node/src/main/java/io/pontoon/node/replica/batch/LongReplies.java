@@ -16,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LongReplies {
-  public static final String NO_ROOM =
-      "BUSY unfetched large replies take as much memory as a node's heap (-Xmx); not executed, try"
-          + " again";
-
   /** A reply is dropped if its router has not asked for it for this long. */
   private static final long IDLE_NANOS = 10_000_000_000L;
 
@@ -77,6 +73,7 @@ public final class LongReplies {
 
   private final Map<Long, Held> replies = new HashMap<>();
   private long now;
+  private long holds;
 
   /** Whether there is room to hold the reply to a read. Replies to writes are always held. */
   public static boolean hasRoom(int length) {
@@ -87,6 +84,15 @@ public final class LongReplies {
   /** Sets the monotonic time at the start of a cycle. */
   public void time(long nanos) {
     now = nanos;
+  }
+
+  /** Holds a copy of a reply, and returns an ID that no earlier replica on this node has used. */
+  long hold(byte[] from, int offset, int length) {
+    NativeBytes bytes = new NativeBytes(length);
+    bytes.write(0, from, offset, length);
+    long id = now * 0x9e3779b97f4a7c15L + ++holds;
+    put(id, new Held(new byte[0], bytes));
+    return id;
   }
 
   /** Takes ownership of a reply. */

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.RespWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * The replies of one batch in their wire format: each a varint length and its RESP bytes. Reused
@@ -38,11 +39,15 @@ public final class Replies {
 
   private int gapCount;
 
+  /** The places of the replies to reads, except for those that are too short to be fetched. */
+  private final BitSet reads = new BitSet(0);
+
   public void clear() {
     buffer.clear();
     count = 0;
     charge = 0;
     gapCount = 0;
+    reads.clear();
     if (gaps.length > KEEP_MAX / 16) {
       gaps = new int[16];
     }
@@ -79,6 +84,7 @@ public final class Replies {
    */
   public void addRead(RespWriter reply, boolean keep, long longReads) {
     int before = buffer.length();
+    noteRead(reply);
     add(reply.array(), 0, reply.length());
     charge += keep ? READ_CHARGE : 1;
     if (!keep || buffer.length() - before > READ_CHARGE && buffer.length() > longReads) {
@@ -92,11 +98,23 @@ public final class Replies {
 
   /** Adds the reply to a plain read behind {@link Signal.Changed}. */
   public void addChanged(RespWriter reply) {
+    noteRead(reply);
     buffer.putVarint(CHANGED.length + reply.length());
     int at = buffer.extend(CHANGED.length + reply.length());
     System.arraycopy(CHANGED, 0, buffer.array(), at, CHANGED.length);
     System.arraycopy(reply.array(), 0, buffer.array(), at + CHANGED.length, reply.length());
     count++;
+  }
+
+  private void noteRead(RespWriter reply) {
+    if (reply.length() > READ_CHARGE) {
+      reads.set(count);
+    }
+  }
+
+  /** Whether the long reply at this place is known to be that of a read. */
+  boolean isRead(int place) {
+    return reads.get(place);
   }
 
   /** Adds the reply of a command that has waited. */
@@ -107,11 +125,15 @@ public final class Replies {
 
   /** Adds {@code BatchTimes} behind the last reply. */
   void appendTimes(ByteWriter times) {
-    int at = buffer.extend(times.length());
-    System.arraycopy(times.array(), 0, buffer.array(), at, times.length());
+    appendTimes(times.array(), 0, times.length());
   }
 
-  private void add(byte[] reply, int offset, int bytes) {
+  void appendTimes(byte[] from, int offset, int length) {
+    int at = buffer.extend(length);
+    System.arraycopy(from, offset, buffer.array(), at, length);
+  }
+
+  void add(byte[] reply, int offset, int bytes) {
     buffer.putSized(reply, offset, bytes);
     count++;
   }

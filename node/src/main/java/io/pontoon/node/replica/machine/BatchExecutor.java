@@ -33,6 +33,7 @@ import io.pontoon.node.replica.batch.BatchCheck;
 import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.ExecutionTimer;
+import io.pontoon.node.replica.batch.InlineReplies;
 import io.pontoon.node.replica.batch.LateReplies;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.LongReplies;
@@ -409,7 +410,7 @@ final class BatchExecutor {
     notices.send(batchOrigin);
     lateReplies.heard(batchOrigin, state.stamp);
     if (batchOrigin != null) {
-      batchOrigin.reply(replies);
+      batchOrigin.reply(InlineReplies.of(replies, batchOrigin, longReplies));
     }
   }
 
@@ -435,7 +436,7 @@ final class BatchExecutor {
         batchOrigin.reply(Status.NO_SESSION, 0);
       } else {
         replies.restore(recorded);
-        batchOrigin.reply(replies);
+        batchOrigin.reply(InlineReplies.of(replies, batchOrigin, longReplies));
       }
     }
   }
@@ -865,7 +866,7 @@ final class BatchExecutor {
     }
     notices.send(batchOrigin);
     lateReplies.heard(batchOrigin, now);
-    batchOrigin.replyToReads(replies);
+    batchOrigin.replyToReads(InlineReplies.of(replies, batchOrigin, longReplies));
     return true;
   }
 

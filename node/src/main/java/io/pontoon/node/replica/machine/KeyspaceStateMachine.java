@@ -234,7 +234,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     executor.events.post(state.stamp);
     state.allow(Allowance.UNLIMITED);
     executor.notices.send(null);
-    executor.lateReplies.send();
+    executor.lateReplies.send(executor.longReplies);
     executor.end();
     reader.forget();
     return asksDigest;

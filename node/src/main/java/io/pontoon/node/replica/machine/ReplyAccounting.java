@@ -162,7 +162,7 @@ final class ReplyAccounting {
   private void addLong() {
     int length = execution.reply.length();
     if (!execution.spec().isWrite() && !LongReplies.hasRoom(length)) {
-      execution.result.fail(LongReplies.NO_ROOM);
+      execution.result.fail(LongReply.NO_ROOM);
       return;
     }
     if (awaited) {

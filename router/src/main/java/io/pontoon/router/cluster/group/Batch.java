@@ -10,6 +10,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.GroupReply;
 import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplyTimes;
 import io.pontoon.router.cluster.reply.Timing;
@@ -349,8 +350,8 @@ public final class Batch {
     }
 
     @Override
-    public boolean passesOn() {
-      return sink.passesOn();
+    public ReplyConsumer consumer() {
+      return sink.consumer();
     }
   }
 
@@ -380,8 +381,8 @@ public final class Batch {
     }
 
     @Override
-    public boolean passesOn() {
-      return sink.passesOn();
+    public ReplyConsumer consumer() {
+      return sink.consumer();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.pontoon.router.cluster.group;
 
+import io.pontoon.router.cluster.reply.LargeLimits;
+
 /**
  * Limits and timeouts of the links to groups; times in nanoseconds.
  *
@@ -45,6 +47,10 @@ public record ClientSettings(
   }
 
   public static ClientSettings of(long millis, int pieceBytes) {
+    return of(millis, new LargeLimits(pieceBytes, Runtime.getRuntime().maxMemory()));
+  }
+
+  public static ClientSettings of(long millis, LargeLimits large) {
     return new ClientSettings(
         millis * MILLI,
         Math.max(50, Math.min(1_000, millis / 4)) * MILLI,
@@ -54,6 +60,6 @@ public record ClientSettings(
         1 << 20,
         64,
         256L << 20,
-        new LargeLimits(pieceBytes, Runtime.getRuntime().maxMemory()));
+        large);
   }
 }

@@ -3,6 +3,7 @@ package io.pontoon.router.cluster.group;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import java.util.ArrayList;
@@ -120,8 +121,8 @@ final class LockedReads {
     }
 
     @Override
-    public boolean passesOn() {
-      return read.sink().passesOn();
+    public ReplyConsumer consumer() {
+      return read.sink().consumer();
     }
 
     @Override

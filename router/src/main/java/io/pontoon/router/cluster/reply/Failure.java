@@ -101,6 +101,15 @@ public record Failure(Kind kind, String text) {
     return of("CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
   }
 
+  /** The failure for a write whose reply of this length could not be passed on. */
+  public static Failure replyLost(long length) {
+    return new Failure(
+        Kind.INDETERMINATE,
+        "INDETERMINATE the command was executed, but its reply of "
+            + length
+            + " bytes was lost or does not fit the router's heap (-Xmx)");
+  }
+
   public boolean is(Kind other) {
     return kind == other;
   }

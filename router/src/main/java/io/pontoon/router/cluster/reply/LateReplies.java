@@ -18,6 +18,12 @@ public interface LateReplies {
    */
   void waits(int group, long id, MovedCommand command, boolean again);
 
+  /** How the reply to the command with this ID will be used. */
+  ReplyConsumer consumer(long id);
+
+  /** Asks the group for its late replies again, because one could not be fetched. */
+  void askAgain(int group);
+
   /** See {@link NodeSender#keepReplies}. */
   void keepReplies(int group, long session, long batch);
 }

@@ -51,9 +51,9 @@ public interface ReplySink {
     return false;
   }
 
-  /** Whether it gives the reply to a client as it is, so that a long one is never copied. */
-  default boolean passesOn() {
-    return false;
+  /** How it uses a large reply. A sink that passes replies on unchanged returns the next one's. */
+  default ReplyConsumer consumer() {
+    return ReplyConsumer.COPYING;
   }
 
   /** Whether a client hears of it. */

@@ -42,8 +42,8 @@ record TimedSink(ReplySink sink, Timing timing) implements ReplySink {
   }
 
   @Override
-  public boolean passesOn() {
-    return sink.passesOn();
+  public ReplyConsumer consumer() {
+    return sink.consumer();
   }
 
   @Override

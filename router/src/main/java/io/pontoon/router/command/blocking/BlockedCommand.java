@@ -8,7 +8,9 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.BlockedClient;
@@ -26,7 +28,6 @@ import io.pontoon.router.scatter.WokenStreams;
 import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -393,6 +394,11 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     private @Nullable Failure overdue;
 
     @Override
+    public ReplyConsumer consumer() {
+      return BlockedCommand.this.consumer();
+    }
+
+    @Override
     public void onReply(byte[] from, int offset, int length) {
       if (ReplyScan.isError(from, offset)) {
         onError(Failure.ofReply(from, offset));
@@ -605,13 +611,15 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     boolean popped = pop != null && PopForm.hasElements(from, offset);
     boolean connected = popped && client.transport().isConnected();
     if (pop != null && connected && !client.replies().isNext(pendingReply)) {
-      byte[] reply = Arrays.copyOfRange(from, offset, offset + length);
+      byte[] reply = HeldReplies.keep(from, offset, length);
+      client.replies().parked().add(length);
       finish(Phase.DELIVER);
       putBack = () -> pop.undo(reply, 0);
       client.blocked().await(this);
       client.afterAll(
           pendingReply,
           () -> {
+            client.replies().parked().add(-length);
             if (phase == Phase.DELIVER) {
               deliver(pop, reply, 0, length);
             }
@@ -691,14 +699,36 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       deliver(null, from, offset, length);
     } else if (isRead()) {
       // One group's reply may show half a transaction, so all streams are read again.
-      wokenWith = Arrays.copyOfRange(from, offset, offset + length);
-      session.answered(); // The client gets this reply if the second read fails.
-      abandonParts();
-      take(FIRST);
+      readAgain(from, offset, length);
     } else {
       abandonParts();
       queueToTake();
     }
+  }
+
+  private void readAgain(byte[] from, int offset, int length) {
+    forgetWokenWith();
+    if (!client.replies().parked().tryAdd(length)) {
+      byte[] error = loop.clusterClient().large().failure(length).reply();
+      deliver(null, error, 0, error.length);
+      return;
+    }
+    wokenWith = HeldReplies.keep(from, offset, length);
+    session.answered(); // The client gets this reply if the second read fails.
+    abandonParts();
+    take(FIRST);
+  }
+
+  private void forgetWokenWith() {
+    if (wokenWith != null) {
+      client.replies().parked().add(-wokenWith.length);
+      wokenWith = null;
+    }
+  }
+
+  /** A reply that may have to be put back is needed in one array. */
+  ReplyConsumer consumer() {
+    return ReplyConsumer.withCopies(pendingReply.consumer().copies(false));
   }
 
   private void probeAgain() {
@@ -834,5 +864,6 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     endMove();
     abandonParts();
     leaveTakeQueue();
+    forgetWokenWith();
   }
 }

@@ -6,6 +6,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.scatter.StreamParts;
@@ -126,6 +127,11 @@ final class BlockedPart implements GroupWait.Owner {
     } else {
       owner.onReply(Objects.requireNonNull(wait).pop(), from, offset, length);
     }
+  }
+
+  @Override
+  public ReplyConsumer consumer() {
+    return owner.consumer();
   }
 
   @Override

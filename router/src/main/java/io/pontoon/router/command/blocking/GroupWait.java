@@ -4,6 +4,7 @@ import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.RouterLoop;
@@ -44,6 +45,11 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   interface Owner {
     /** Called when the command has blocked at its group. */
     default void blocked(Signal.Blocked signal) {}
+
+    /** See {@link ReplySink#consumer}. */
+    default ReplyConsumer consumer() {
+      return ReplyConsumer.IN_PLACE;
+    }
 
     /** See {@link Effect#TURN}. */
     default void turn(byte[] from, int offset, int length) {}
@@ -208,6 +214,11 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   }
 
   @Override
+  public ReplyConsumer consumer() {
+    return owner == null ? ReplyConsumer.IN_PLACE : owner.consumer();
+  }
+
+  @Override
   public void onReply(byte[] from, int offset, int length) {
     if (!(Signal.of(from, offset, length) instanceof Signal.Blocked blocked)) {
       finish(from, offset, length);
@@ -322,6 +333,11 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   /** The group's reply to the cancellation. */
   private final class Unblock implements ReplySink {
+    @Override
+    public ReplyConsumer consumer() {
+      return GroupWait.this.consumer();
+    }
+
     @Override
     public void onReply(byte[] from, int offset, int length) {
       unblockInFlight = false;

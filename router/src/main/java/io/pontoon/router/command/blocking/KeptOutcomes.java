@@ -3,6 +3,7 @@ package io.pontoon.router.command.blocking;
 import io.pontoon.common.command.wire.Outcome;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import java.util.ArrayDeque;
@@ -57,6 +58,11 @@ final class KeptOutcomes {
       } else if (!late.askOutcome(group, id, this)) {
         loop.later(RETRY_NANOS, this::send);
       }
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return ReplyConsumer.IN_PLACE;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.LateReplies;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import java.nio.ByteBuffer;
@@ -45,6 +46,8 @@ public final class LateCommands implements LateReplies {
   interface Receiver {
     /** The reply, or a {@link Signal} in its place. Returns whether the group may forget it. */
     boolean onLate(byte[] from, int offset, int length);
+
+    ReplyConsumer consumer();
   }
 
   /** What is between this loop and one group. */
@@ -223,6 +226,17 @@ public final class LateCommands implements LateReplies {
     } else if (receiver == null && !keptOutcomes.isCancelling(id)) {
       of(group).mayKeepOrphan = true;
     }
+  }
+
+  @Override
+  public ReplyConsumer consumer(long id) {
+    Receiver receiver = expected.get(id);
+    return receiver == null ? ReplyConsumer.IN_PLACE : receiver.consumer();
+  }
+
+  @Override
+  public void askAgain(int group) {
+    of(group).askedBy = 0;
   }
 
   private void acknowledge(Group group, long id, int bytes) {
@@ -423,6 +437,11 @@ public final class LateCommands implements LateReplies {
       this.named = new LinkedHashSet<>(group.waiting.keySet());
       this.number = number;
       this.group = group;
+    }
+
+    @Override
+    public ReplyConsumer consumer() {
+      return ReplyConsumer.IN_PLACE;
     }
 
     @Override

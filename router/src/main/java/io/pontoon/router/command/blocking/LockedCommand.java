@@ -7,6 +7,7 @@ import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.OutcomeToken;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.request.RouterLoop;
@@ -74,6 +75,11 @@ final class LockedCommand implements GroupWait.Owner {
     } else {
       sink.onMoved();
     }
+  }
+
+  @Override
+  public ReplyConsumer consumer() {
+    return sink.consumer();
   }
 
   @Override

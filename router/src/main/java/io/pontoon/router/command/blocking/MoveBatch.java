@@ -7,6 +7,7 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
@@ -76,6 +77,7 @@ final class MoveBatch implements BlockedClient.Waiting {
     return request.spec().across() == Across.MOVE_ELEMENT
         && client.blocked().expectsElements()
         && client.replies().isNext(request.reply())
+        && !client.areRepliesLong()
         && client.tracking() == null
         && client.numbers() == null
         && !loop.isStopping()
@@ -104,7 +106,7 @@ final class MoveBatch implements BlockedClient.Waiting {
       boolean found =
           !(Signal.of(from, offset, length) instanceof Signal.NotTried)
               && !ReplyScan.isNil(from, offset);
-      batch.take(index, found ? Arrays.copyOfRange(from, offset, offset + length) : null);
+      batch.take(index, found ? batch.keep(from, offset, length) : null);
     }
 
     @Override
@@ -113,11 +115,18 @@ final class MoveBatch implements BlockedClient.Waiting {
     }
   }
 
+  private byte[] keep(byte[] from, int offset, int length) {
+    return client.clusterClient().large().mayPark(length)
+        ? HeldReplies.keep(from, offset, length)
+        : Failure.replyLost(length).reply();
+  }
+
   private void take(int index, byte @Nullable [] reply) {
     request.session().answered();
     request.session().settled(link.group());
     if (reply != null) {
       results[index] = reply;
+      client.replies().parked().add(reply.length);
     }
     countReplies(1);
   }
@@ -132,6 +141,7 @@ final class MoveBatch implements BlockedClient.Waiting {
     client.blocked().batchEnded(replies.size(), results.length);
     byte[] first = replies.poll();
     if (first != null) {
+      client.replies().parked().add(-first.length);
       client.blocked().executedAhead(request.spec(), replies);
       client.blocked().answer(request.reply(), first, 0, first.length);
     } else {

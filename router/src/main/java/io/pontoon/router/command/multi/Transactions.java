@@ -20,6 +20,9 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.ReplyComposer;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.retry.NumberedWrites;
 import io.pontoon.router.limit.Holdings;
@@ -36,7 +39,6 @@ import io.pontoon.router.scatter.ScatterGather;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -426,7 +428,11 @@ public final class Transactions {
     private final Transaction.Watch watched;
     private final boolean ofSeveral;
     private final BlockedClient.Hold hold;
-    private final ByteWriter all = new ByteWriter(256);
+    private ReplyComposer all;
+
+    /** The heap of the results so far, while the commands beside the group's run. */
+    private long parkedBytes;
+
     private byte[] ofGroup;
     private int at;
     private int placed;
@@ -456,7 +462,10 @@ public final class Transactions {
             .loop()
             .slowCommands()
             .called(pendingReply.keep(), done.spec(), done.args(), failed, nanos);
-        put(all, Arrays.copyOfRange(from, offset, offset + length));
+        boolean fits = client.clusterClient().large().mayPark(length);
+        all.add(
+            park(
+                fits ? HeldReplies.keep(from, offset, length) : Failure.replyLost(length).reply()));
         placed++;
         proceed();
         return;
@@ -469,11 +478,25 @@ public final class Transactions {
         answer(from, offset, length);
         return;
       }
-      ofGroup = Arrays.copyOfRange(from, offset, offset + length);
+      ofGroup = park(HeldReplies.keep(from, offset, length));
       at = ReplyScan.afterLine(ofGroup, 0);
       int total = (int) ReplyScan.number(ofGroup, 0) + besides.size();
-      put(all, ("*" + total + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      all = new ReplyComposer(new RespWriter(256));
+      all.writer().array(total);
       proceed();
+    }
+
+    private byte[] park(byte[] result) {
+      parkedBytes += result.length;
+      client.replies().parked().add(result.length);
+      return result;
+    }
+
+    /** With commands beside the group's, the results are needed in one array. */
+    @Override
+    public ReplyConsumer consumer() {
+      ReplyConsumer next = pendingReply.consumer();
+      return besides.isEmpty() ? next : ReplyConsumer.withCopies(ReplyComposer.copiesFor(next));
     }
 
     /**
@@ -490,7 +513,9 @@ public final class Transactions {
         takeOfGroup();
         before = placed;
         if (next == besides.size()) {
-          answer(all.array(), 0, all.length());
+          all.sendTo(pendingReply);
+          client.replies().parked().add(-parkedBytes);
+          hold.releaseSoon();
         } else {
           Transaction.Beside beside = besides.get(next++);
           PendingReply part = client.partOf(pendingReply, this);
@@ -506,7 +531,7 @@ public final class Transactions {
       while (at < ofGroup.length
           && (next == besides.size() || placed < besides.get(next).place())) {
         int end = ReplyScan.after(ofGroup, at);
-        put(all, Arrays.copyOfRange(ofGroup, at, end));
+        all.add(ofGroup, at, end - at);
         at = end;
         placed++;
       }

@@ -48,6 +48,10 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
   private final ClientContext client;
   private final PendingReply pendingReply;
   private final ReplySink sink;
+
+  /** The length of the reply while it waits for its messages to be published. */
+  private int parkedBytes;
+
   private final boolean isExec;
   private final long since;
   private final Publications publications = new Publications();
@@ -226,6 +230,8 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
       sink.onReply(from, offset, length);
       return;
     }
+    client.replies().parked().add(length);
+    parkedBytes = length;
     publish(publications.messages(table), new PublishingReply(from, offset, length));
   }
 
@@ -255,6 +261,7 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   private void publish(List<Publications.Message> left, PublishingReply reply) {
     if (left.isEmpty()) {
+      client.replies().parked().add(-parkedBytes);
       byte[] bytes = reply.bytes();
       sink.onReply(bytes, 0, bytes.length);
       return;

@@ -4,6 +4,8 @@ import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.ClientContext;
@@ -11,7 +13,6 @@ import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,8 @@ abstract class ScriptStep extends Step {
       answer(from, offset, length);
       return Result.ANSWERED;
     }
-    reply = Arrays.copyOfRange(from, offset, offset + length);
+    reply = HeldReplies.keep(from, offset, length);
+    request.client().replies().parked().add(length);
     return Result.EXECUTED;
   }
 
@@ -114,7 +116,27 @@ abstract class ScriptStep extends Step {
   protected final void finish() {
     ScriptResult result = scripts.result(request);
     publisher = result;
-    result.onReply(reply, 0, reply.length);
+    byte[] own = reply;
+    reply = NONE;
+    request.client().replies().parked().add(-own.length);
+    result.onReply(own, 0, own.length);
+  }
+
+  /** A reply that carries messages is copied without them. */
+  @Override
+  public final ReplyConsumer consumer() {
+    ReplyConsumer next = request.reply().consumer();
+    return new ReplyConsumer() {
+      @Override
+      public int copies(boolean isString) {
+        return Math.max(isString ? 1 : 2, next.copies(isString));
+      }
+
+      @Override
+      public boolean isReady() {
+        return next.isReady();
+      }
+    };
   }
 
   @Override

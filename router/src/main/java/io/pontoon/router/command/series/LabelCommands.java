@@ -7,6 +7,8 @@ import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.HeldReplies;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Request;
@@ -55,22 +57,35 @@ public final class LabelCommands {
    * moment, and takes no locks.
    */
   public void run(Request own, Caller caller, ReplySink sink) {
+    HeldReplies account =
+        new HeldReplies(loop.clusterClient().large(), sink.consumer(), LargeLimits.COPIES);
+    ReplySink counted = account.releasedAfter(sink);
     new LabelCall(
-            (args, then) -> ask(own, args, 1, then, sink),
+            (args, then) -> ask(own, args, 1, account, then, counted),
             loop.clusterClient().table().map().effectiveVersion()
                 >= ClusterVersion.SLICED_LABEL_QUERIES,
             next -> loop.later(0, () -> own.session().timing().execute(next)),
             caller,
-            reply -> sink.onReply(reply, 0, reply.length))
+            reply -> counted.onReply(reply, 0, reply.length))
         .start(own.spec(), own.args());
   }
 
-  private void ask(Request own, Args args, int tries, Consumer<byte[][]> then, ReplySink sink) {
+  private void ask(
+      Request own,
+      Args args,
+      int tries,
+      HeldReplies account,
+      Consumer<byte[][]> then,
+      ReplySink sink) {
     ClientSession session = own.session();
-    ScatterGather parts = new ScatterGather();
+    ScatterGather parts = new ScatterGather().countedIn(account);
+    long kept = account.heap();
     if (tries <= TRIES_MAX) {
       parts.restartWhenMoved(
-          () -> loop.clusterClient().later(() -> ask(own, args, tries + 1, then, sink)));
+          () -> {
+            account.trimTo(kept);
+            loop.clusterClient().later(() -> ask(own, args, tries + 1, account, then, sink));
+          });
       for (int group : loop.clusterClient().table().owners()) {
         parts.send(session, group, part, args, 0);
       }

@@ -12,7 +12,9 @@ public final class PipelineLimit {
   /** Expected time until the last of them has come: a fifth of the usual deadline. */
   private static final long NANOS_UNDER_WAY = 1_000_000_000;
 
-  private static final int COMMANDS_MIN = 16;
+  /** The limit is never lower. */
+  public static final int COMMANDS_MIN = 16;
+
   private static final int SHORT = 4 << 10;
 
   private final int most;
@@ -44,6 +46,11 @@ public final class PipelineLimit {
   /** Whether the client's replies have been short of late. */
   public boolean areRepliesShort() {
     return usualReply <= SHORT;
+  }
+
+  /** Whether even the shortest pipeline of its recent replies would exceed the expected bytes. */
+  public boolean areRepliesLong() {
+    return usualReply > REPLIES_UNDER_WAY / COMMANDS_MIN;
   }
 
   /** Whether so many are {@link #commands} or more. Behind each command, so it spares divisions. */

@@ -11,7 +11,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.audit.PendingCalls;
-import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.script.ScriptCatalog;
 import java.nio.ByteBuffer;

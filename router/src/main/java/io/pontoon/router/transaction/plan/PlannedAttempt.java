@@ -57,6 +57,11 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** A long plan locks its declared keys ahead of their use, unless it has more than these. */
   private static final int DECLARED_LOCKS_MAX = 1024;
 
+  /** A trial's reply is copied into that of its command, and that into the procedure's result. */
+  private static final int REPLY_COPIES = 3;
+
+  private static final int USED_AT_ONCE_MAX = 1 << 20;
+
   private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;
 
   private final PlannedBatch history;
@@ -94,6 +99,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   private long progressedAt;
   private boolean isTimed;
+  private final Timer lockTimer = new Timer();
 
   PlannedAttempt(
       TransactionCoordinator coordinator,
@@ -102,6 +108,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     super(coordinator.endings(), batch);
     this.history = history;
     this.routes = context.routes();
+    account.copies(REPLY_COPIES);
 
     this.plan =
         new Plan(
@@ -348,8 +355,26 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
               "BUSY the script has held its keys and waited for a group for half of"
                   + " router.deadline; not executed"));
     } else {
-      context.loop.later(progressedAt + deadline / 2 - now, () -> limitLocks(since));
+      lockTimer.action = () -> limitLocks(since);
+      context.loop.later(progressedAt + deadline / 2 - now, lockTimer);
     }
+  }
+
+  /** Lets a finished attempt be collected, with its replies, before its timer is due. */
+  private static final class Timer implements Runnable {
+    private Runnable action;
+
+    @Override
+    public void run() {
+      if (action != null) {
+        action.run();
+      }
+    }
+  }
+
+  @Override
+  public void onOver() {
+    lockTimer.action = null;
   }
 
   /** Runs the procedures from this one on. */
@@ -364,12 +389,29 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     PlannedTransaction each = batch.members().get(member);
     caller = each.session;
     runningTiming = each.timing();
+    long before = account.heap();
     each.procedure.run(
         planner,
         reply -> {
           each.reply = reply;
-          run(member + 1);
+          if (holdOnly(before + reply.length)) {
+            run(member + 1);
+          }
         });
+  }
+
+  /** See {@link Planner#holdOnly}. */
+  boolean holdOnly(long heap) {
+    Failure refusal = account.trimTo(heap);
+    if (refusal != null) {
+      fail(refusal);
+    }
+    return refusal == null;
+  }
+
+  @Override
+  protected boolean writes() {
+    return plan.writes() || hasChunks || sliceReply != null;
   }
 
   /** Has the session of a client that numbers its writes keep the reply. */
@@ -414,6 +456,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   }
 
   private void commit() {
+    batch.replied(account.heap());
     round.commit(
         routes.hasKeyspaceEvents() ? plan.eventOrder() : null,
         () -> batch.members().forEach(each -> each.sink.onReply(each.reply, 0, each.reply.length)));
@@ -455,8 +498,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
               int ahead = ReplyScan.afterLine(reply, time);
               plan.tried(group, ReplyScan.number(reply, time), ReplyScan.number(reply, ahead));
               first.session.answered();
-              then.accept(
-                  Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length));
+              proceed(
+                  Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length), then);
             },
             rejected);
     if (link == null) {
@@ -464,6 +507,21 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     } else if (!context.read(link, context.compound.trial(), context.args, answer)) {
       fail(Failure.busy(group));
     }
+  }
+
+  /** A long reply is used in a later turn, when no caller on the stack still holds its original. */
+  private void proceed(byte[] reply, Consumer<byte[]> then) {
+    if (reply.length <= USED_AT_ONCE_MAX) {
+      then.accept(reply);
+      return;
+    }
+    context.loop.later(
+        0,
+        () -> {
+          if (!isOver()) {
+            then.accept(reply);
+          }
+        });
   }
 
   /** See {@link Planner#detach}. */

@@ -15,6 +15,7 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.scatter.Countdown;
@@ -383,6 +384,24 @@ public final class Planner {
     return plan.heapBytes();
   }
 
+  /** The heap of the replies that the run holds. Each reply to a call is added to it. */
+  public long heldBytes() {
+    return attempt.account().heap();
+  }
+
+  /**
+   * Sets {@link #heldBytes}, once a procedure has used its replies. Returns false, and ends the run
+   * with an error, if the router has no room for so much.
+   */
+  public boolean holdOnly(long heap) {
+    return attempt.holdOnly(heap);
+  }
+
+  /** Whether the router could hold so many more bytes for the run now. */
+  public boolean mayHold(long bytes) {
+    return context.loop.clusterClient().large().mayPark(bytes);
+  }
+
   /** Whether the run has been given up. */
   public boolean isOver() {
     return attempt.isOver();
@@ -438,8 +457,9 @@ public final class Planner {
           parts,
           flags,
           () -> {
-            RespWriter writer = context.writer(isResp3(flags));
+            ReplyComposer writer = new ReplyComposer(context.writer(isResp3(flags)));
             parts.replies().write(false, context.randomness, writer);
+            parts.parts().forEach(Part::forgetReplies);
             then.accept(writer.toBytes());
           });
       return;
@@ -522,8 +542,8 @@ public final class Planner {
     }
     Runnable replied = new Countdown(parts.parts().size(), then);
     for (Part part : List.copyOf(parts.parts())) {
-      RespWriter replies = new RespWriter(64);
-      replies.array(part.commands.count());
+      ReplyComposer replies = new ReplyComposer(new RespWriter(64));
+      replies.writer().array(part.commands.count());
       tryEach(
           calls(part, flags).iterator(),
           replies,
@@ -534,7 +554,7 @@ public final class Planner {
     }
   }
 
-  private void tryEach(Iterator<Call> calls, RespWriter replies, Runnable then) {
+  private void tryEach(Iterator<Call> calls, ReplyComposer replies, Runnable then) {
     while (calls.hasNext()) {
       Call call = calls.next();
       byte[] cached = knownReply(call);
@@ -548,12 +568,12 @@ public final class Planner {
                       if (reply.length <= GUESSED_BYTES_MAX) {
                         lastReplies.put(call.spec.id(), reply);
                       }
-                      replies.raw(reply);
+                      replies.add(reply);
                       tryEach(calls, replies, then);
                     }));
         return;
       }
-      replies.raw(cached);
+      replies.add(cached);
     }
     then.run();
   }

@@ -2,6 +2,7 @@ package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -16,13 +17,15 @@ public record Sequence(List<Procedure> steps) implements Procedure {
 
   @Override
   public void run(Planner planner, Consumer<byte[]> result) {
-    RespWriter replies = new RespWriter(256);
-    replies.array(steps.size());
-    run(0, planner, replies, result);
+    ReplyComposer replies = new ReplyComposer(new RespWriter(256));
+    replies.writer().array(steps.size());
+    run(0, planner, replies, planner.heldBytes(), result);
   }
 
-  private void run(int step, Planner planner, RespWriter replies, Consumer<byte[]> result) {
-    if (planner.isOver()) {
+  private void run(
+      int step, Planner planner, ReplyComposer replies, long heldBefore, Consumer<byte[]> result) {
+    // The replies count twice, because they are joined into one array at the end.
+    if (planner.isOver() || !planner.holdOnly(heldBefore + 2L * replies.length())) {
       return;
     }
     if (replies.length() > 4 * ClientBatch.COMMAND_MAX) {
@@ -35,11 +38,11 @@ public record Sequence(List<Procedure> steps) implements Procedure {
           .run(
               planner,
               reply -> {
-                replies.raw(reply);
+                replies.add(reply);
                 if (step % DEPTH == DEPTH - 1) {
-                  planner.pause(() -> run(step + 1, planner, replies, result));
+                  planner.pause(() -> run(step + 1, planner, replies, heldBefore, result));
                 } else {
-                  run(step + 1, planner, replies, result);
+                  run(step + 1, planner, replies, heldBefore, result);
                 }
               });
     }

@@ -1,7 +1,6 @@
 package io.pontoon.router.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
@@ -12,6 +11,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.GroupReply;
 import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplyTimes;
 import java.util.ArrayList;
@@ -43,8 +43,8 @@ class BatchMarksTest implements Batch.NotDone {
         }
 
         @Override
-        public boolean passesOn() {
-          return true;
+        public ReplyConsumer consumer() {
+          return ReplyConsumer.IN_PLACE;
         }
       };
 
@@ -75,7 +75,7 @@ class BatchMarksTest implements Batch.NotDone {
   @Test
   void aLongReplyInAMarkedBatchIsStillPassedOnWithoutACopy() {
     answer(read, 5, new Signal.InPieces(1, LongReply.FROM, false, false).reply());
-    assertTrue(later.getFirst().passesOn());
+    assertEquals(ReplyConsumer.IN_PLACE, later.getFirst().consumer());
   }
 
   @Override

@@ -43,7 +43,6 @@ final class NodeDeparture {
 
   private static final int ASK_MILLIS = 200;
   private static final int ASK_MILLIS_MAX = 30_000;
-  private static final int WANTED_MILLIS = 5_000;
 
   /** As long as a node that was started again may need to hear of the map. */
   private static final int RETURN_MILLIS = 120_000;
@@ -95,7 +94,7 @@ final class NodeDeparture {
               }
               pause(SETTLED_MILLIS);
               pod.wanted(); // logs a missing permission long before the answer is needed
-              if (isLeaving()) {
+              if (isLeaving() && !shutdown.isAsked()) {
                 log.info("node {} was leaving, but the StatefulSet was scaled up again", id());
                 ask("NODE", "RECOMMISSION", Integer.toString(id()));
               }
@@ -110,7 +109,7 @@ final class NodeDeparture {
     }
     if (wanted.isPresent() && pod.ordinal() >= wanted.getAsInt()) {
       ScaleDown scaleDown = new ScaleDown(wanted.getAsInt(), node::map);
-      if (scaleDown.removes(id()) && leave()) {
+      if (scaleDown.removes(id()) && scaleDown.leave(id(), new Steps())) {
         return;
       }
       log.info("node {} stays a member, and stops when the surplus nodes have left", id());
@@ -136,46 +135,38 @@ final class NodeDeparture {
     return self != null && self.state() == NodeInfo.State.LEAVING;
   }
 
-  private long held() {
-    return node.map().groups().stream().filter(group -> group.replicaOn(id()) != null).count();
-  }
+  /** The steps of {@link ScaleDown#leave} for this process. */
+  private final class Steps implements ScaleDown.Steps {
+    @Override
+    public RouterClient.Told ask(String verb) {
+      return NodeDeparture.this.ask("NODE", verb, Integer.toString(id()));
+    }
 
-  /** Sends all replicas elsewhere, however long it takes; false when it stays a member. */
-  private boolean leave() {
-    String self = Integer.toString(id());
-    log.info("node {} was scaled down: it is leaving the cluster", self);
-    RouterClient.Told told = ask("NODE", "DECOMMISSION", self);
-    if (!told.done()) {
-      log.warn("node {} stays a member: {}", self, told.first());
-      return false;
+    @Override
+    public boolean isWantedAgain() {
+      OptionalInt wanted = pod.wanted();
+      return wanted.isPresent() && wanted.getAsInt() > pod.ordinal();
     }
-    long before = -1;
-    for (int waited = 0; held() > 0; waited += ASK_MILLIS) {
-      if (held() != before) {
-        before = held();
-        log.info("node {} holds replicas of {} groups", self, before);
-      }
-      if (waited % WANTED_MILLIS == WANTED_MILLIS - ASK_MILLIS && isWantedAgain()) {
-        log.info("node {} stays a member: the StatefulSet was scaled up again", self);
-        ask("NODE", "RECOMMISSION", self);
-        return false;
-      }
-      pause(ASK_MILLIS);
-    }
-    try {
-      Files.writeString(config.get(NodeConfig.DATA_DIR).resolve(LEFT), "");
-    } catch (IOException e) {
-      log.warn("node {} keeps its data: {}", self, ErrorText.of(e));
-    }
-    shutdown.endsOnPurpose(); // a node that the map no longer names stops by itself
-    told = ask("NODE", "REMOVE", self);
-    log.info("node {} has left the cluster{}", self, told.done() ? "" : ": " + told.first());
-    return true;
-  }
 
-  private boolean isWantedAgain() {
-    OptionalInt wanted = pod.wanted();
-    return wanted.isPresent() && wanted.getAsInt() > pod.ordinal();
+    @Override
+    public void markLeft(boolean hasLeft) {
+      Path mark = config.get(NodeConfig.DATA_DIR).resolve(LEFT);
+      try {
+        if (hasLeft) {
+          shutdown.endsOnPurpose(); // a node that the map no longer names stops by itself
+          Files.writeString(mark, "");
+        } else {
+          Files.deleteIfExists(mark);
+        }
+      } catch (IOException e) {
+        log.warn("node {} cannot change {}: {}", id(), mark, ErrorText.of(e));
+      }
+    }
+
+    @Override
+    public void pause(int millis) {
+      NodeDeparture.pause(millis);
+    }
   }
 
   /** By a router of its own, which lives as long as the question. */

@@ -1,5 +1,8 @@
 package io.pontoon.ops.process;
 
+import io.pontoon.ops.client.RouterClient;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import java.util.List;
@@ -18,6 +21,24 @@ final class ScaleDown {
 
   private static final int POLL_MILLIS = 200;
 
+  /** How often a leaving node checks that it should leave, and that the cluster knows so. */
+  private static final int REVIEW_MILLIS = 5_000;
+
+  private static final Logger log = LoggerFactory.getLogger(ScaleDown.class);
+
+  /** What a leaving node does outside of the map. */
+  interface Steps {
+    /** Sends {@code NODE verb} with the node's own ID. */
+    RouterClient.Told ask(String verb);
+
+    boolean isWantedAgain();
+
+    /** Sets whether the next start discards the node's data. */
+    void markLeft(boolean hasLeft);
+
+    void pause(int millis);
+  }
+
   private final Supplier<ClusterMap> maps;
   private final int highestKept;
 
@@ -28,6 +49,56 @@ final class ScaleDown {
 
   boolean removes(int node) {
     return node > highestKept;
+  }
+
+  /** Sends all replicas elsewhere, however long it takes. Returns false if it stays a member. */
+  boolean leave(int self, Steps steps) {
+    log.info("node {} was scaled down: it is leaving the cluster", self);
+    while (decommission(self, steps) && awaitNoReplicas(self, steps)) {
+      steps.markLeft(true);
+      RouterClient.Told told = steps.ask("REMOVE");
+      // The node's own map may have lagged behind the one that gave it another replica.
+      if (told.done() || !told.first().contains("holds replicas")) {
+        log.info("node {} has left the cluster{}", self, told.done() ? "" : ": " + told.first());
+        return true;
+      }
+      steps.markLeft(false);
+      steps.pause(POLL_MILLIS);
+    }
+    return false;
+  }
+
+  private static boolean decommission(int self, Steps steps) {
+    RouterClient.Told told = steps.ask("DECOMMISSION");
+    if (!told.done()) {
+      log.warn("node {} stays a member: {}", self, told.first());
+    }
+    return told.done();
+  }
+
+  /** Returns false if the node stays a member instead. */
+  private boolean awaitNoReplicas(int self, Steps steps) {
+    long logged = -1;
+    for (int waited = POLL_MILLIS; ; waited = (waited + POLL_MILLIS) % REVIEW_MILLIS) {
+      ClusterMap map = maps.get();
+      long held = map.groups().stream().filter(group -> group.replicaOn(self) != null).count();
+      if (held == 0) {
+        return true;
+      }
+      if (held != logged) {
+        logged = held;
+        log.info("node {} holds replicas of {} groups", self, held);
+      }
+      if (waited == 0 && steps.isWantedAgain()) {
+        log.info("node {} stays a member: the StatefulSet was scaled up again", self);
+        steps.ask("RECOMMISSION");
+        return false;
+      }
+      if (waited == 0 && map.node(self).isActive() && !decommission(self, steps)) {
+        return false;
+      }
+      steps.pause(POLL_MILLIS);
+    }
   }
 
   /**

@@ -1,5 +1,9 @@
 package io.pontoon.ops.process;
 
+import io.pontoon.ops.client.RouterClient;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.Collections;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.topology.Bootstrap;
@@ -47,6 +51,55 @@ final class ScaleDownTest {
               map = waited < needed ? map : cluster(3, 3);
             });
     assertEquals(needed, waited);
+  }
+
+  /** Node 5, whose first request to leave is undone by a RECOMMISSION. */
+  private final class RecommissionedOnce implements ScaleDown.Steps {
+    final List<String> asked = new ArrayList<>();
+
+    @Override
+    public RouterClient.Told ask(String verb) {
+      asked.add(verb);
+      if (Collections.frequency(asked, "DECOMMISSION") > 1) {
+        map = cluster(4, 3);
+      } else if (verb.equals("REMOVE")) {
+        return new RouterClient.Told(false, List.of("ERR node 5 holds replicas of 2 groups"));
+      }
+      return new RouterClient.Told(true, List.of("OK"));
+    }
+
+    @Override
+    public boolean isWantedAgain() {
+      return false;
+    }
+
+    @Override
+    public void markLeft(boolean mark) {
+      asked.add(mark ? "mark" : "unmark");
+    }
+
+    @Override
+    public void pause(int millis) {
+      waited += millis;
+      assertTrue(waited < ScaleDown.IDLE_MILLIS, "it waits for ever");
+    }
+  }
+
+  @Test
+  void aLeavingNodeThatIsActiveAgainRepeatsItsRequest() {
+    RecommissionedOnce steps = new RecommissionedOnce();
+    assertTrue(new ScaleDown(1, () -> map).leave(5, steps));
+    assertEquals(List.of("DECOMMISSION", "DECOMMISSION", "mark", "REMOVE"), steps.asked);
+  }
+
+  @Test
+  void aNodeWhoseRemovalIsRefusedKeepsItsDataAndTriesAgain() {
+    map = cluster(4, 3);
+    RecommissionedOnce steps = new RecommissionedOnce();
+    assertTrue(new ScaleDown(1, () -> map).leave(5, steps));
+    assertEquals(
+        List.of("DECOMMISSION", "mark", "REMOVE", "unmark", "DECOMMISSION", "mark", "REMOVE"),
+        steps.asked);
   }
 
   @Test

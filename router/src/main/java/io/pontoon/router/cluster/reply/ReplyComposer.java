@@ -51,9 +51,10 @@ public final class ReplyComposer {
   }
 
   /** Appends a range, whose bytes must not change afterwards. */
+  @SuppressWarnings("ReferenceEquality") // Only ranges of the same array can be merged.
   public void add(byte[] from, int offset, int length) {
     ByteBuffer last = copied.length() == 0 ? slices.peekLast() : null;
-    if (last != null && last.array() == from && last.limit() == offset) {
+    if (last != null && last.arrayOffset() + last.limit() == offset && last.array() == from) {
       last.limit(offset + length);
       slicedBytes += length;
     } else if (length < SLICE_HEAP || (slices.isEmpty() && length <= COPIED_MAX - length())) {

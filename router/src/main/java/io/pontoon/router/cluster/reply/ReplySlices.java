@@ -41,7 +41,7 @@ public final class ReplySlices {
     for (int left = count; left > 0; ) {
       ByteBuffer first = slices.getFirst();
       int length = Math.min(left, first.remaining());
-      to.writeBytes(first.array(), first.position(), length);
+      to.writeBytes(first.array(), first.arrayOffset() + first.position(), length);
       first.position(first.position() + length);
       left -= length;
       if (!first.hasRemaining()) {

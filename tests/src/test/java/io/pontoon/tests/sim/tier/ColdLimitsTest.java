@@ -75,6 +75,24 @@ final class ColdLimitsTest extends TierScenario {
     audit();
   }
 
+  @Test
+  void aMovingSlotWithHalfOfTheCapacityRefusesNoOtherWrite() {
+    startTiered(2, config -> config.with(NodeConfig.TIERING_DATA_MAX, DATA_BYTES));
+    String stream = key(1);
+    String other = key(1);
+    int entries = KEYS * 55 / 100;
+    callEach(0, entries, i -> "XADD " + stream + " * f " + value(i));
+
+    move(stream);
+    long deadline = world.time() + 60 * SECOND;
+    for (long end = deadline; world.time() < end; pass(20 * MILLI)) {
+      check("SET " + other + " value", "+OK");
+      end = groupOf(stream) == 2 ? Math.min(end, world.time() + 4 * SECOND) : end;
+    }
+    assertEquals(2, groupOf(stream));
+    check("XLEN " + stream, ":" + entries);
+  }
+
   /** With no room the log and the cold files fail at once; with some, the log keeps a reserve. */
   @ParameterizedTest
   @ValueSource(longs = {0, 2 * DATA_BYTES})

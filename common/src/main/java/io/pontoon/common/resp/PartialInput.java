@@ -115,6 +115,10 @@ final class PartialInput {
       if (!resize(Math.max(FIRST, count), 0)) {
         return false;
       }
+      if (count > array.length) { // The bytes are here already, so they cannot wait for an array.
+        next = null;
+        array = new byte[count];
+      }
     }
     if (from != array || offset > 0) {
       System.arraycopy(from, offset, array, 0, count);

@@ -20,6 +20,7 @@ public final class RespWriter {
 
   private byte[] buffer;
   private int length;
+  private int expectedMax;
   private boolean resp3;
 
   public RespWriter(int initialCapacity) {
@@ -258,8 +259,18 @@ public final class RespWriter {
   private void reserve(int more) {
     int wanted = Math.addExact(length, more + 2);
     if (wanted > buffer.length) {
-      buffer = Arrays.copyOf(buffer, ByteWriter.grownLength(buffer.length, wanted));
+      int grown = ByteWriter.grownLength(buffer.length, wanted);
+      boolean isLastStep = wanted <= expectedMax && grown > expectedMax / 2;
+      buffer = Arrays.copyOf(buffer, isLastStep ? expectedMax : grown);
     }
+  }
+
+  /**
+   * Declares how long the content will be at most. The old and the new array together then take at
+   * most one and a half times that, where doubling could need three times as much.
+   */
+  public void expectAtMost(long bytes) {
+    expectedMax = Math.clamp(bytes, 0, Integer.MAX_VALUE - 16);
   }
 
   private static byte[] ascii(String text) {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ReplyBuilder {
+  /** Room beyond the limit on a reply, for the errors of a transaction's remaining commands. */
+  private static final int LIMIT_MARGIN = 1 << 20;
+
   private final RespWriter reply;
   private final Keyspace keyspace;
   private final Args args;
@@ -391,6 +394,9 @@ public final class ReplyBuilder {
     }
     if (length + 32 <= replyMax || (isElement && isOneElement(more))) {
       long all = reply.length() + more;
+      if (all > LIMIT_MARGIN) {
+        reply.expectAtMost(replyStart + replyMax + LIMIT_MARGIN);
+      }
       if (all > LongReply.FROM && all > announcedBytes) {
         announcedBytes = 2 * all;
         beforeLongWork.accept(announcedBytes);

@@ -3,6 +3,9 @@ package io.pontoon.node.command.collection;
 import static io.pontoon.node.store.encoding.Integrity.require;
 
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.SplittableRandom;
@@ -24,6 +27,8 @@ public final class RandomElements {
 
   /** Two picks of three are new, so only a damaged value repeats its elements so often in a row. */
   private static final int REPEATS_MAX = 4096;
+
+  private static final int KEPT_NAME_MAX = 256;
 
   private RandomElements() {}
 
@@ -50,6 +55,23 @@ public final class RandomElements {
     from.visit(() -> chosen.get(at[0]++) == most || writing.getAsBoolean());
   }
 
+  /** A long name is represented by its hash, so that the heap holds it only once, in the reply. */
+  private static ByteBuffer identity(byte[] name) {
+    if (name.length <= KEPT_NAME_MAX) {
+      return ByteBuffer.wrap(name);
+    }
+    // The length tells a hash from every kept name.
+    return ByteBuffer.wrap(Arrays.copyOf(sha256().digest(name), KEPT_NAME_MAX + 1));
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException missing) {
+      throw new IllegalStateException("every Java platform has SHA-256", missing);
+    }
+  }
+
   /** Without a look at all others. */
   private static void few(
       Collection from, long wanted, SplittableRandom random, BooleanSupplier writing) {
@@ -57,7 +79,7 @@ public final class RandomElements {
     boolean more = true;
     for (int repeats = 0; names.size() < wanted && more; ) {
       from.pick(random.nextLong());
-      repeats = names.add(ByteBuffer.wrap(from.name())) ? 0 : repeats + 1;
+      repeats = names.add(identity(from.name())) ? 0 : repeats + 1;
       require(repeats < REPEATS_MAX, "its count of elements is wrong");
       more = repeats > 0 || writing.getAsBoolean();
     }

@@ -16,7 +16,7 @@ final class ReplyGrowthTest {
     while (reply.length() + elementBytes + 32 <= LIMIT) {
       byte[] before = reply.array();
       reply.bulkSpace(elementBytes);
-      long both = reply.array().length + (reply.array().length > before.length ? before.length : 0);
+      int both = reply.array().length + (reply.array().length > before.length ? before.length : 0);
       assertTrue(both <= LIMIT * 3L / 2, both + " bytes");
     }
   }

@@ -348,7 +348,7 @@ public final class SimNode extends SimProcess {
       told =
           tiering.draw(
               keepsSettings ? configNow() : SeparateSettings.draw(configNow(), settingDraws));
-      NodeCore opened = new NodeCore(told, ports, tiering::lower);
+      NodeCore opened = new NodeCore(told, ports, tiering::limits);
       core = opened;
       tiering.started();
       world.watch().begins(this);

@@ -35,6 +35,7 @@ public final class SimTiering {
   private final SimWorld world;
   private final SimNode node;
   private final SimRandom random;
+  private long fileBytesMin;
   private boolean isDamaged;
   private boolean isInspected;
   private boolean hadGarbage;
@@ -85,6 +86,21 @@ public final class SimTiering {
             random.magnitude(4 << 10, 64 << 10));
     world.say(() -> node + " has " + lowered);
     return lowered;
+  }
+
+  /**
+   * Sets the size of new cold files from the next start on. Smaller ones are faster to simulate.
+   */
+  public void fileBytesMin(long bytes) {
+    fileBytesMin = bytes;
+  }
+
+  /** The limits for the node's start, given those of its settings. */
+  TierLimits limits(TierLimits own) {
+    return fileBytesMin == 0
+        ? lower(own)
+        : new TierLimits(
+            own.memoryMax(), own.dataMax(), own.hotMax(), own.valueBytesMin(), fileBytesMin);
   }
 
   void started() {

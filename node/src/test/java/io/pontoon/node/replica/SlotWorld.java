@@ -149,7 +149,7 @@ final class SlotWorld implements AutoCloseable {
     boolean replicasAgree() {
       return machine.keyspace().digest().equals(follower.keyspace().digest())
           && machine.keys() == follower.keys()
-          && machine.slotsDigest() == follower.slotsDigest()
+          && machine.slots().table().digest() == follower.slots().table().digest()
           && machine.stamp() == follower.stamp();
     }
 

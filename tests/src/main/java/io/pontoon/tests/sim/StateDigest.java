@@ -18,7 +18,7 @@ record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest book
     }
     return new StateDigest(
         machine.keyspace().runningDigest(Digest::hash),
-        machine.slotsDigest(),
+        machine.slots().table().digest(),
         machine.stamp(),
         machine.sessions(),
         machine.bookkeepingDigest());

@@ -21,7 +21,7 @@ final class PublicMethodsTest {
 
   static List<Limit> limits() {
     return List.of(
-        new Limit(Lane.class, 75),
+        new Limit(Lane.class, 74),
         new Limit(Keyspace.class, 70),
         new Limit(KeyspaceStateMachine.class, 68),
         new Limit(Execution.class, 64),

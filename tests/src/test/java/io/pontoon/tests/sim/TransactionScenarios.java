@@ -310,10 +310,10 @@ public final class TransactionScenarios extends Scenario {
     expect(increment, ":1");
     KeyspaceStateMachine source =
         (KeyspaceStateMachine) world.watch().replicasOf(1).getFirst().machine();
-    int unfrozen = source.slotsDigest();
+    int unfrozen = source.slots().table().digest();
     move(first);
     for (long end = world.time() + 10 * SECOND;
-        source.slotsDigest() == unfrozen;
+        source.slots().table().digest() == unfrozen;
         pass(MILLI / 20)) {
       assertTrue(world.time() < end, "the slot does not freeze");
     }

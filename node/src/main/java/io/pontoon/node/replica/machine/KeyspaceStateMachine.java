@@ -120,11 +120,6 @@ public final class KeyspaceStateMachine implements StateMachine {
     return new ReplaySettings(sessionMax, sessionExpiryMillis, keyspace.use().counts());
   }
 
-  /** A digest of the slots' state; for tests. */
-  public int slotsDigest() {
-    return slots.table().digest();
-  }
-
   /**
    * A digest of all but the keys and slots: sessions, locks, and who watches and waits; for tests.
    */

@@ -64,7 +64,7 @@ enum ColdShape {
                   .formatted(each(elements, i -> '"' + element(i) + '"').replace(' ', ','));
           case "timeseries" ->
               "ts.create K ENCODING UNCOMPRESSED CHUNK_SIZE 256 DUPLICATE_POLICY LAST; ts.madd "
-                  + each(Math.min(bytes / 16, 20_000), i -> "K " + i + " " + i / 7.0);
+                  + each(Math.min(bytes / 16, 5_000), i -> "K " + i + " " + i / 7.0);
           case "vector-set" ->
               each(
                   Math.min(elements, 20),

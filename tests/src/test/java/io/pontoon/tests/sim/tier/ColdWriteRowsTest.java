@@ -218,13 +218,18 @@ final class ColdWriteRowsTest extends Scenario {
       restore(TEMPLATE, dump);
       Reply reply = send(Way.SCRIPT, copy, values).getFirst();
       assertTrue(!reply.isError() || reply.isOutOfMemory(), reply.toString());
-      if (!reply.isError() && prepare(row) && takesData()) {
+      if (!reply.isError() && prepare(row) && hasHeadroom()) {
         break;
       }
     }
     expect(List.of("DEL", TEMPLATE));
     await("cold values", this::hasNoMappedCells);
     return digest();
+  }
+
+  private boolean hasHeadroom() {
+    pass(300 * MILLI);
+    return node.tiering().usage().fixedBytes() < MEMORY_MAX * 2 / 3 && takesData();
   }
 
   /** Returns false if the memory is too small. */

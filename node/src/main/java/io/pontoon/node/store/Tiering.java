@@ -171,9 +171,11 @@ public final class Tiering {
     }
     long hot = keyspace.memory().usedBytes() - savedBytes() + otherBytes;
     long movable = Math.max(0, values.movableBytes() - BYTES_OF_VISIT * values.entries());
+    values.chooseSparseFiles();
     long garbage = values.collectableBytes();
     boolean isWorthwhile =
-        garbage >= Math.max(tier.fileBytesMin() / 2, GARBAGE_OF_VISIT * values.entries());
+        garbage >= Math.max(tier.fileBytesMin() / 2, GARBAGE_OF_VISIT * values.entries())
+            || (garbage > 0 && tier.isDiskShort());
     replace(
         new TierUsage(
             hot,

@@ -146,6 +146,19 @@ class TieringTest {
   }
 
   @Test
+  void aShortDiskCollectsOneFileAtATime() {
+    fill(0);
+    long room = disk.used() / 6;
+    disk.limit(disk.used() + room);
+    tier.files().leaveFree(disk.used());
+    tier.files().roomBytes();
+    IntStream.range(0, KEYS).filter(key -> key % 5 > 1).forEach(key -> store.run("DEL", "k" + key));
+    sweepWhileDue();
+    assertFalse(tier.files().isFull());
+    assertTrue(disk.used() <= 1.4 * tier.usage().coldBytes() + MEMORY, "disk: " + disk.used());
+  }
+
+  @Test
   void aSnapshotKeepsItsFilesThroughOverwritesAndAFlush() {
     fill(0);
     Digest before = keyspace.digest();

@@ -174,6 +174,11 @@ public class NodeTier implements ColdTier {
   }
 
   @Override
+  public boolean isDiskShort() {
+    return !files.hasSpareSpace();
+  }
+
+  @Override
   public boolean isShort() {
     double fill = fill();
     return fill > SHORT && usage.movableBytes() > 0 && (fill > URGENT || files.hasSpareSpace());

@@ -27,6 +27,9 @@ final class ColdFile {
 
   boolean isSealed;
 
+  /** Whether the sweep rewrites its values, so that it can be deleted. */
+  boolean isCollected;
+
   /** Its owner, and each reply that reads from it. */
   private int users = 1;
 
@@ -47,6 +50,11 @@ final class ColdFile {
 
   boolean isSparse() {
     return garbageBytes() > liveBytes;
+  }
+
+  /** The part of the written bytes that is garbage. */
+  double garbagePart() {
+    return (double) garbageBytes() / Math.max(1, garbageBytes() + liveBytes);
   }
 
   void seal() {

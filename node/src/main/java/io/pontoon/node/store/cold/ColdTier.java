@@ -54,6 +54,11 @@ public interface ColdTier {
    */
   default void awaitRoom(long unreportedBytes, long fileBytes, boolean mayWait) {}
 
+  /** Whether the disk has only its reserve left, so that garbage must be collected sparingly. */
+  default boolean isDiskShort() {
+    return false;
+  }
+
   /** Whether idle values should go cold in the background. */
   boolean isShort();
 

@@ -35,6 +35,9 @@ public final class ColdValues {
   /** The size of one write, between which a writer waits for the disk. */
   private static final int WRITE_BYTES_MAX = 256 << 10;
 
+  /** The part of garbage from which a file is collected while the disk is short. */
+  private static final double SHORT_DISK_GARBAGE = 0.25;
+
   private final ColdTier tier;
   private final Effort effort;
   private final int valueBytesMin;
@@ -352,15 +355,36 @@ public final class ColdValues {
 
   /** Whether a stub's value should be rewritten, so that its file can be deleted. */
   public boolean isInSparseFile(long stub) {
-    ColdFile file = fileOf(stub);
-    return file.isSealed && file.isSparse();
+    return fileOf(stub).isCollected;
   }
 
-  /** The garbage in the files that still have values to rewrite. */
+  /**
+   * Chooses the files whose garbage is collected. Each is freed only when a whole walk has rewritten
+   * its values, so a short disk has room for only one at a time. It also tolerates less garbage.
+   */
+  public void chooseSparseFiles() {
+    boolean isDiskShort = !files.isEmpty() && tier.isDiskShort();
+    ColdFile sparsest = null;
+    for (ColdFile file : files) {
+      if (file == null) {
+        continue;
+      }
+      boolean hasValues = file.isSealed && file.liveBytes > 0;
+      file.isCollected = hasValues && !isDiskShort && file.isSparse();
+      if (hasValues && (sparsest == null || file.garbagePart() > sparsest.garbagePart())) {
+        sparsest = file;
+      }
+    }
+    if (isDiskShort && sparsest != null) {
+      sparsest.isCollected = sparsest.garbagePart() > SHORT_DISK_GARBAGE;
+    }
+  }
+
+  /** The garbage in the chosen files that still have values to rewrite. */
   public long collectableBytes() {
     long bytes = 0;
     for (ColdFile file : files) {
-      if (file != null && file.isSealed && file.isSparse() && file.liveBytes > 0) {
+      if (file != null && file.isCollected && file.liveBytes > 0) {
         bytes += file.garbageBytes();
       }
     }

@@ -37,7 +37,7 @@ measure_section() {
       ;;
     continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
     the-mirror) measure ops/bench/run mirror --rows sync,lag,memory,catch-up,jobs --rate 5 --redis "$(redis)" ;;
-    tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
+    tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
       measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000
       measure ops/bench/run tiering --rows memory --memory 256 --data 1280

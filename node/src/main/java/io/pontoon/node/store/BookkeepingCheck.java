@@ -1,7 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.memory.CellArena;
-import java.util.Objects;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.cold.ColdValues;
@@ -11,11 +9,13 @@ import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,6 +1,5 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.ColdValues;
 import io.pontoon.node.store.index.Cell;
@@ -8,6 +7,7 @@ import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.OverflowCells;
 import java.util.Arrays;
@@ -32,7 +32,9 @@ final class ColdSweep {
   /** The saved bytes from which only a value's idleness decides. */
   private static final long FULL_GAIN = 256;
 
-  /** From so many times the size of a first file, a mapped cell keeps its file when it goes cold. */
+  /**
+   * From so many times the size of a first file, a mapped cell keeps its file when it goes cold.
+   */
   private static final int OWN_FILE_FACTOR = 4;
 
   private final Keyspace keyspace;
@@ -114,7 +116,9 @@ final class ColdSweep {
    * for twice as long. That is two levels.
    */
   private static int handicap(long gain) {
-    return gain >= FULL_GAIN ? 0 : 2 * (Long.SIZE - 1 - Long.numberOfLeadingZeros(FULL_GAIN / gain));
+    return gain >= FULL_GAIN
+        ? 0
+        : 2 * (Long.SIZE - 1 - Long.numberOfLeadingZeros(FULL_GAIN / gain));
   }
 
   /** Adds a movable or cold entry to the next {@link #flush}, at most once. */

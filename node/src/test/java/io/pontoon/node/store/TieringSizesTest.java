@@ -1,12 +1,12 @@
 package io.pontoon.node.store;
 
-import io.pontoon.common.env.sim.SimDisk;
-import io.pontoon.common.codec.ByteWriter;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Store;
 import io.pontoon.node.lane.tier.NodeTier;

@@ -1,14 +1,14 @@
 package io.pontoon.ops.process;
 
-import io.pontoon.ops.client.RouterClient;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.ops.client.RouterClient;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which nodes leave when a StatefulSet shrinks. Below the replication factor some stopping

@@ -1,15 +1,15 @@
 package io.pontoon.ops.process;
 
-import io.pontoon.ops.client.RouterClient;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.Collections;
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.ops.client.RouterClient;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.pontoon.router.auth;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.acl.User;
@@ -19,6 +17,8 @@ import io.pontoon.router.cluster.ClusterClient;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,10 +1,10 @@
 package io.pontoon.router.auth;
 
-import java.util.function.Function;
 import io.pontoon.common.acl.PasswordHash;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.router.cluster.reply.Failure;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** One {@code AUTH}, from its arrival to its verdict. Begins and ends on the client's loop. */
 public final class Login {

@@ -1,6 +1,5 @@
 package io.pontoon.router.http;
 
-
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;

@@ -1,6 +1,5 @@
 package io.pontoon.router.request;
 
-import io.pontoon.router.request.state.EarlyLogin;
 import io.pontoon.common.acl.Denial;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
@@ -16,6 +15,7 @@ import io.pontoon.router.auth.AclLog;
 import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.request.state.ClientState.Standing;
+import io.pontoon.router.request.state.EarlyLogin;
 import io.pontoon.router.request.state.Transaction;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

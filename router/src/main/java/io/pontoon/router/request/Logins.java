@@ -1,14 +1,11 @@
 package io.pontoon.router.request;
 
-import java.util.Objects;
-import io.pontoon.common.resp.Args;
-import io.pontoon.common.command.CommandSpec;
-import io.pontoon.router.request.state.EarlyLogin;
-import java.util.function.Supplier;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.Login;
@@ -17,8 +14,11 @@ import io.pontoon.router.auth.UsersUpdate;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.request.state.ClientState.Standing;
+import io.pontoon.router.request.state.EarlyLogin;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Which user each connection is: when it comes, when it logs in, and when the users change. One for

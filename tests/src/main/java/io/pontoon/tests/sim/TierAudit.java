@@ -1,7 +1,5 @@
 package io.pontoon.tests.sim;
 
-import java.util.Objects;
-import java.util.ArrayList;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.replica.Replica;
@@ -13,8 +11,10 @@ import io.pontoon.node.store.index.Cell;
 import io.pontoon.tests.sim.base.Exchange;
 import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.SimFailure;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

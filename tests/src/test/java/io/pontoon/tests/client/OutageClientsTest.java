@@ -1,6 +1,5 @@
 package io.pontoon.tests.client;
 
-import java.nio.file.Files;
 import static io.pontoon.tests.client.OutageClients.ALL;
 
 import io.pontoon.ops.client.Probe;
@@ -10,6 +9,7 @@ import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.UnaryOperator;

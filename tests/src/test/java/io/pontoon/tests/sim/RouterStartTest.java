@@ -1,10 +1,11 @@
 package io.pontoon.tests.sim;
 
-import java.util.function.Supplier;
-import java.util.List;
-import io.pontoon.common.config.AuthConfig;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.AuthConfig;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Clients of a router that has no map yet. */

@@ -40,8 +40,7 @@ class StateDigestTest {
       for (int step = 0; step < 3_000; step++) {
         change(keyspace, random);
         if (random.chance(0.2)) {
-          assertEquals(
-              keyspace.digest(Digest::hash), keyspace.runningDigest(Digest::hash));
+          assertEquals(keyspace.digest(Digest::hash), keyspace.runningDigest(Digest::hash));
         }
       }
     }

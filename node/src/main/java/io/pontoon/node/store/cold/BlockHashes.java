@@ -64,7 +64,9 @@ final class BlockHashes {
     }
   }
 
-  /** A range of the value that keeps its file until it is released, and is verified as it is read. */
+  /**
+   * A range of the value that keeps its file until it is released, and is verified as it is read.
+   */
   NativeBytes lend(int from, int count) {
     file.lend();
     NativeBytes.Block block =

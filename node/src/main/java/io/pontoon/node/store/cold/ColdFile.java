@@ -1,8 +1,8 @@
 package io.pontoon.node.store.cold;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.pontoon.node.store.memory.ColdFiles;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /** One file of {@link ColdValues}, and how much of it is in use. */

@@ -359,8 +359,9 @@ public final class ColdValues {
   }
 
   /**
-   * Chooses the files whose garbage is collected. Each is freed only when a whole walk has rewritten
-   * its values, so a short disk has room for only one at a time. It also tolerates less garbage.
+   * Chooses the files whose garbage is collected. Each is freed only when a whole walk has
+   * rewritten its values, so a short disk has room for only one at a time. It also tolerates less
+   * garbage.
    */
   public void chooseSparseFiles() {
     boolean isDiskShort = !files.isEmpty() && tier.isDiskShort();

@@ -34,7 +34,8 @@ final class Gains {
           shape("strings of 10 bytes", 0.9, 10, "SET counter:%d %s"),
           shape("strings of 1 KB", 1, 1000, "SET page:%d %s"),
           shape("strings of 2 MB", 1, 2_000_000, "SET file:%d %s"),
-          shape("hashes of 3 fields of 30 bytes", 1, 30, "HSET user:%d name %2$s mail %2$s at %2$s"),
+          shape(
+              "hashes of 3 fields of 30 bytes", 1, 30, "HSET user:%d name %2$s mail %2$s at %2$s"),
           shape("a hash of 600 KB values", 10, 600_000, "HSET files %d %s"),
           shape("a list of 200-byte jobs", 1, 200, "LPUSH queue %2$s"),
           shape("a stream of 100-byte entries", 1, 100, "XADD events * number %d text %s"),

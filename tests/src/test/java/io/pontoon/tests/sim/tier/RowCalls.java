@@ -120,7 +120,7 @@ final class RowCalls {
 
   /** An offset beyond the end of a string, in bits or bytes. */
   private @Nullable String offset(CommandSpec row) {
-    long beyond = shape.valueBytes() + LONGER.length();
+    long beyond = (long) shape.valueBytes() + LONGER.length();
     return switch (row.group()) {
       case "bitmap" -> Long.toString(Byte.SIZE * beyond);
       case "string" -> Long.toString(beyond);

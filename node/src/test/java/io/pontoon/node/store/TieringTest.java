@@ -146,7 +146,7 @@ class TieringTest {
   }
 
   @Test
-  void aShortDiskCollectsOneFileAtATime() {
+  void aShortDiskCollectsFewFilesAtATime() {
     fill(0);
     long room = disk.used() / 6;
     disk.limit(disk.used() + room);

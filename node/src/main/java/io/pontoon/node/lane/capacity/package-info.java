@@ -37,8 +37,9 @@
  * moved something. Moves and scripts stop when they have added data or used their part of the
  * reserve; deletions leave only the space of snapshots that are being written.
  *
- * <p>With tiering, each entry also bounds what one write may copy or pad. If apply still finds
- * neither memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}.
+ * <p>With tiering, the reserve can take a second copy of all cold values, which removals may
+ * rewrite, and each entry bounds what one write may copy or pad. If apply still finds neither
+ * memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}.
  *
  * <p>Rejected: admitting small batches, since a small command can copy a large value; keeping
  * deletions out of the space for a snapshot that has not begun, since it may never begin.

@@ -49,6 +49,7 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
   private final Consumer<Exception> fatal;
   private final AtomicLong names = new AtomicLong();
   private final Queue<MappedFile> unsyncedFiles = new ConcurrentLinkedQueue<>();
+  private final Queue<MappedFile> unusedFiles = new ConcurrentLinkedQueue<>();
   private final AtomicLong unsyncedBytes = new AtomicLong();
   private final AtomicBoolean isSyncing = new AtomicBoolean();
   private final AtomicBoolean isFull = new AtomicBoolean();
@@ -239,6 +240,22 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
     }
   }
 
+  private boolean deleteNext() {
+    MappedFile file = unusedFiles.poll();
+    if (file != null) {
+      file.deleteNow();
+    }
+    return file != null;
+  }
+
+  /** Deletes the unused files without waiting for the other thread, and measures the disk anew. */
+  void reclaim() {
+    while (deleteNext()) {
+      // Each call deletes one file.
+    }
+    nextMeasurement = clock.monotonicNanos();
+  }
+
   /** Lets the calling thread wait for a moment; false if it cannot. */
   boolean pause() {
     return clock.pause(MEASURED_NANOS);
@@ -424,16 +441,16 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
 
     @Override
     public void delete() {
-      long freed = size;
-      thread.execute(() -> deleteNow(freed));
+      unusedFiles.add(this);
+      thread.execute(ColdDirectory.this::deleteNext);
     }
 
-    private synchronized void deleteNow(long freed) {
+    private synchronized void deleteNow() {
       mapping.close();
       discard(file.name(), isClosed ? null : file);
       isClosed = true;
       sync();
-      diskBytes.add(-freed);
+      diskBytes.add(-size);
     }
   }
 }

@@ -135,6 +135,10 @@ public class NodeTier implements ColdTier {
     if (!(mayWait || isStarting) || hasRoom(unreportedBytes, fileBytes)) {
       return;
     }
+    files.reclaim();
+    if (hasRoom(unreportedBytes, fileBytes)) {
+      return;
+    }
     long excess = usage.hotBytes() + unreportedBytes - limits.memoryMax();
     NoRoomException full =
         new NoRoomException(
@@ -161,16 +165,16 @@ public class NodeTier implements ColdTier {
   }
 
   /**
-   * The disk space that cold files may need without new data. Collecting a file's garbage first
-   * rewrites up to half of it, and a file has up to a quarter of a group's cold values. A start
-   * keeps less in memory than a running node.
+   * The disk space that cold files may need without new data. One transaction that removes an
+   * element from every page rewrites all cold values, before any old copy can be deleted. That also
+   * covers the collection of garbage. A start keeps less in memory than a running node.
    *
    * @param deletedBytes the data that a start would load, and then delete
    */
   public long diskReserve(long deletedBytes) {
     TierUsage now = usage;
     long loadedCold = now.hotBytes() + deletedBytes - (long) (LOADING * limits.hotMax());
-    return now.coldBytes() / 8 + Math.clamp(loadedCold, 0, now.movableBytes() + deletedBytes);
+    return now.coldBytes() + Math.clamp(loadedCold, 0, now.movableBytes() + deletedBytes);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.pontoon.node.store.memory.ColdReadError;
 import io.pontoon.node.store.memory.MappedCells;
 import io.pontoon.node.store.memory.NativeBytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -37,6 +38,9 @@ public final class ColdValues {
 
   /** The part of garbage from which a file is collected while the disk is short. */
   private static final double SHORT_DISK_GARBAGE = 0.25;
+
+  /** While the disk is short, rewriting all values would take so many walks. */
+  private static final int SHORT_DISK_WALKS = 8;
 
   private final ColdTier tier;
   private final Effort effort;
@@ -359,25 +363,29 @@ public final class ColdValues {
   }
 
   /**
-   * Chooses the files whose garbage is collected. Each is freed only when a whole walk has
-   * rewritten its values, so a short disk has room for only one at a time. It also tolerates less
-   * garbage.
+   * Chooses the files whose garbage is collected. They are freed only when a whole walk has
+   * rewritten their values, so a short disk has room for only a few at a time. It also tolerates
+   * less garbage.
    */
   public void chooseSparseFiles() {
     boolean isDiskShort = !files.isEmpty() && tier.isDiskShort();
-    ColdFile sparsest = null;
+    List<ColdFile> candidates = new ArrayList<>(0);
     for (ColdFile file : files) {
       if (file == null) {
         continue;
       }
       boolean hasValues = file.isSealed && file.liveBytes > 0;
       file.isCollected = hasValues && !isDiskShort && file.isSparse();
-      if (hasValues && (sparsest == null || file.garbagePart() > sparsest.garbagePart())) {
-        sparsest = file;
+      if (hasValues && isDiskShort && file.garbagePart() > SHORT_DISK_GARBAGE) {
+        candidates.add(file);
       }
     }
-    if (isDiskShort && sparsest != null) {
-      sparsest.isCollected = sparsest.garbagePart() > SHORT_DISK_GARBAGE;
+    candidates.sort(Comparator.comparingDouble(ColdFile::garbagePart).reversed());
+    long rewritten = 0;
+    for (ColdFile file : candidates) {
+      file.isCollected =
+          rewritten == 0 || rewritten + file.liveBytes <= coldBytes / SHORT_DISK_WALKS;
+      rewritten += file.liveBytes;
     }
   }
 

@@ -146,7 +146,7 @@ final class ColdWriteRowsTest extends Scenario {
     values = shape.values;
     freeBytes = 0;
     Digest filled = null;
-    for (boolean isFull : isKnownGap(shape) ? List.of(false) : List.of(false, true)) {
+    for (boolean isFull : List.of(false, true)) {
       String label = "";
       for (Way way : Way.values()) {
         label = "%s on %s values, %s, full disk: %b".formatted(shorten(call), shape, way, isFull);
@@ -167,15 +167,6 @@ final class ColdWriteRowsTest extends Scenario {
     }
     emptyDisk();
     return true;
-  }
-
-  /**
-   * A full disk admits moves and removals without counting the values that they rewrite. A few long
-   * ones use up the reserve, and the lane then waits for space. {@code -Dgaps=true} runs these
-   * cases, of which some fail.
-   */
-  private static boolean isKnownGap(ColdShape shape) {
-    return shape == ColdShape.GROWING && !Boolean.getBoolean("gaps");
   }
 
   /** Prefers a call that changes the data to one that only succeeds. */

@@ -253,7 +253,7 @@ public final class FakeCluster implements AutoCloseable {
 
     @Override
     public void onFrame(PeerChannel from, byte kind, ByteBuf body) {
-      if (silent || kind == Frame.GOSSIP) {
+      if (silent || kind == Frame.GOSSIP || kind == Frame.INLINE_LIMIT) {
         return;
       }
       if (kind == Frame.PROBE) {

@@ -25,6 +25,7 @@ public final class SimTiering {
 
   private static final long DATA_MAX = 8 * MEMORY_MAX;
 
+  private static final long HOT_MAX = 512 << 10;
   private static final int SHORTEST_COLD_MAX = 256;
 
   /** Most bits are in garbage, or in values that nobody reads again. */
@@ -77,11 +78,14 @@ public final class SimTiering {
     if (!isDrawn() && !keepsMemory) {
       return limits;
     }
+    long hotMax = random.magnitude(16 << 10, HOT_MAX);
+    // With less, a node syncs a file for most commands. So slow a follower would be a second fault.
+    boolean hasOutages = world.plan().has(FaultKind.OUTAGES);
     TierLimits lowered =
         new TierLimits(
             limits.memoryMax(),
             limits.dataMax(),
-            Math.min(limits.hotMax(), random.magnitude(16 << 10, 512 << 10)),
+            Math.min(limits.hotMax(), hasOutages ? HOT_MAX : hotMax),
             (int) random.magnitude(1, SHORTEST_COLD_MAX),
             random.magnitude(4 << 10, 64 << 10));
     world.say(() -> node + " has " + lowered);

@@ -31,6 +31,9 @@ public record RouterPorts(
     Membership.Factory membership,
     Executor background,
     long heapBytes) {
+  /** The heap that a simulated router assumes. */
+  public static final long SIMULATED_HEAP_BYTES = 2L << 30;
+
   /** For a simulated router, whose behaviour must not depend on the heap of its JVM. */
   public RouterPorts(
       Clock clock,
@@ -41,7 +44,16 @@ public record RouterPorts(
       List<Scheduler> loops,
       Membership.Factory membership,
       Executor background) {
-    this(clock, randomness, network, within, allocator, loops, membership, background, 2L << 30);
+    this(
+        clock,
+        randomness,
+        network,
+        within,
+        allocator,
+        loops,
+        membership,
+        background,
+        SIMULATED_HEAP_BYTES);
   }
 
   public RouterPorts {

@@ -97,8 +97,10 @@ final class Plan {
     }
 
     boolean isSameAs(Call other) {
+      // These flags decide only whether a call is admitted, and a prediction lacks them.
+      int admission = CommandCodec.ALLOW_OOM | CommandCodec.ALLOW_FULL_DISK;
       return spec == other.spec
-          && (flags | CommandCodec.ALLOW_OOM) == (other.flags | CommandCodec.ALLOW_OOM)
+          && (flags | admission) == (other.flags | admission)
           && args.isSameAs(other.args);
     }
 

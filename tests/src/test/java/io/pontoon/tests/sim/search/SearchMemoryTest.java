@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.search.query.Query;
+import io.pontoon.router.RouterPorts;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -69,7 +70,7 @@ final class SearchMemoryTest extends SearchScenario {
     check(CREATE, "+OK");
     checkCount(0);
     String query = "FT.SEARCH idx @tag:{" + "x".repeat(200_000) + "}";
-    long many = Runtime.getRuntime().maxMemory() * 2 / 3 / Query.heapBytes(query.length());
+    long many = RouterPorts.SIMULATED_HEAP_BYTES * 2 / 3 / Query.heapBytes(query.length());
     delay(leader(1), router(2), SECOND);
     List<Supplier<String>> replies =
         Stream.generate(() -> ask(router(2), query, null)).limit(many).toList();

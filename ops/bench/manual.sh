@@ -10,7 +10,7 @@ set -euo pipefail
 unset CDPATH
 
 # These are the anchors of the page's headings.
-sections=(applications single-commands json-and-bloom-filters newer-types everyday-use search continuous-backup the-mirror tiering
+sections=(applications single-commands json-and-bloom-filters newer-types search continuous-backup the-mirror tiering
   tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover network-faults a-thousand-nodes
   import)
 
@@ -30,7 +30,6 @@ measure_section() {
       measure ops/bench/run newer-types --rows array-reads,array-writes,sketches,ts-add,ts-range,vsim-f32 --warm-up 10 \
         --redis "$(redis)" --postgres "$(peer postgres postgresql pgvector=0.8)"
       ;;
-    everyday-use) measure ops/bench/run everyday --rows 'ts-add.*' --jit 60 --warm-up 3 ;;
     search)
       measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5
       measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
@@ -40,7 +39,6 @@ measure_section() {
     tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
       measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000
-      measure ops/bench/run tiering --rows memory --memory 256 --data 1280
       ;;
     long-scripts) measure ops/bench/large.sh script-scan script-bullmq script-calls ;;
     large-values) measure ops/bench/large.sh --shards 1 value-sizes ;;

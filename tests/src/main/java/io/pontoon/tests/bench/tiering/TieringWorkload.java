@@ -18,7 +18,7 @@ public final class TieringWorkload {
           "tiering",
           "rows=load,restart,hot,cold,drain,off,latency memory=128 data=640 cold-data=1152 jvm=384"
               + " rounds=3 seconds=3 warm-up=10 before= kvrocks= job=32 minutes=60 rate=5"
-              + " large-memory=1024 backlog=8192 sizes=1000,2000,5000,10000 gain-memory=32 shape=",
+              + " large-memory=1024 backlog=8192 sizes=1000,2000,5000,10000 gain-memory=16 shape=",
           """
           cold values on disk, with their targets, in about eight minutes
           Sizes are in MB. A node with tiering has a memory.max of --memory, and holds --data in

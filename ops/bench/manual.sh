@@ -27,8 +27,8 @@ measure_section() {
       ;;
     json-and-bloom-filters) measure ops/bench/run documents ;;
     newer-types)
-      measure ops/bench/run newer-types --rows array-reads,array-writes,sketches,ts-add,ts-range,vsim-f32 --warm-up 10 \
-        --redis "$(redis)" --postgres "$(peer postgres postgresql pgvector=0.8)"
+      measure ops/bench/run newer-types --rows array-reads,array-writes,sketches,ts-add,vsim-f32 --warm-up 10 \
+        --redis "$(redis)"
       ;;
     search)
       measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5

@@ -134,7 +134,7 @@ public final class SmallDisks {
   private void disturb() {
     if (random.chance(0.02)) {
       random.pick(world.nodes()).restartWith(config -> config);
-    } else if (random.chance(0.1)) {
+    } else if (random.chance(0.1) && world.watch().hasMap()) {
       ClusterMap map = world.watch().map();
       int slot = map.slotOf(collection("list").getBytes(StandardCharsets.US_ASCII));
       int to = random.pick(map.groups()).id();

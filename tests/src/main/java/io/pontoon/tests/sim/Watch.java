@@ -145,6 +145,11 @@ public final class Watch {
     return groups.values();
   }
 
+  /** False while all nodes are down. */
+  boolean hasMap() {
+    return !replicas.isEmpty();
+  }
+
   /** The map as some node has it. */
   public ClusterMap map() {
     return replicas.keySet().iterator().next().core().map();

@@ -3,7 +3,6 @@ package io.pontoon.router.pipeline;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.HeldReplies;
-import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ParkedBytes;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
@@ -382,8 +381,7 @@ final class ReadRun {
     public void onError(Failure failure) {
       byte[] error = failure.reply();
       boolean again =
-          step.group == Step.SEVERAL
-              && (MarkedParts.mustRepeat(failure) || LargeLimits.isOutOfRoom(failure));
+          step.group == Step.SEVERAL && (MarkedParts.mustRepeat(failure) || failure.isOutOfRoom());
       arrived(this, again ? State.LATE : State.FAILED, error, 0, error.length);
     }
   }

@@ -8,7 +8,6 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplyComposer;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
@@ -92,7 +91,7 @@ public final class SnapshotReads {
               }
             } else if (spec.across() == Across.GATHER && failure.is(Failure.Kind.TOO_LARGE)) {
               locking.run(session, spec, command, sink); // a transaction can copy values in pieces
-            } else if (LargeLimits.isOutOfRoom(failure)
+            } else if (failure.isOutOfRoom()
                 && clock.now() - began < WAITS_DEADLINES * session.clusterClient().deadline()) {
               timer.later(
                   PAUSE_NANOS_MIN + (clock.now() - began) / 8,

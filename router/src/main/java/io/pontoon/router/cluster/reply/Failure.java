@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster.reply;
 
 import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -20,6 +21,10 @@ public record Failure(Kind kind, String text) {
   /** The command was not executed because slots have moved. */
   public static final Failure SLOTS_MOVED =
       new Failure(Kind.SLOTS_MOVED, "TRYAGAIN slots are migrating; not executed");
+
+  static final String NO_ROOM =
+      "BUSY large commands and replies in flight fill the router's heap (-Xmx); not executed,"
+          + " try again";
 
   private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
   private static final Map<String, Kind> BY_CODE = new HashMap<>();
@@ -112,6 +117,11 @@ public record Failure(Kind kind, String text) {
 
   public boolean is(Kind other) {
     return kind == other;
+  }
+
+  /** Whether a read has failed only because other replies fill the router's or a node's memory. */
+  public boolean isOutOfRoom() {
+    return text.equals(NO_ROOM) || text.equals(LongReply.NO_ROOM);
   }
 
   public boolean isIndeterminate() {

@@ -40,10 +40,6 @@ public final class LargeLimits {
   /** The inline limit while clients are slow to read. */
   private static final int INLINE_WHILE_UNSENT = 256 << 10;
 
-  private static final String NO_ROOM =
-      "BUSY large commands and replies in flight fill the router's heap (-Xmx); not executed,"
-          + " try again";
-
   private final long heap;
   private final int pieceBytes;
   private final int wholeMax;
@@ -199,15 +195,10 @@ public final class LargeLimits {
         couldTake(bytes) ? Failure.Kind.BUSY : Failure.Kind.TOO_LARGE, refusal(bytes));
   }
 
-  /** Whether a read has failed only because other replies fill the router's or a node's memory. */
-  public static boolean isOutOfRoom(Failure failure) {
-    return failure.text().equals(NO_ROOM) || failure.text().equals(LongReply.NO_ROOM);
-  }
-
   /** The error for a command or reply for which a total of {@code bytes} could not be reserved. */
   public String refusal(long bytes) {
     return couldTake(bytes)
-        ? NO_ROOM
+        ? Failure.NO_ROOM
         : "OOM the command or its reply needs "
             + bytes
             + " bytes of the router's heap, and may take "

@@ -65,7 +65,7 @@ class HeldRepliesTest {
       refusal = account.add(4 * MIB);
       assertTrue(limits.countedBytes() <= 176 * MIB);
     }
-    assertTrue(LargeLimits.isOutOfRoom(refusal), refusal.text());
+    assertTrue(refusal.isOutOfRoom(), refusal.text());
     assertEquals(0, limits.inlineLimit());
   }
 

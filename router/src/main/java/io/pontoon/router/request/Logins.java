@@ -32,6 +32,10 @@ public final class Logins {
           + " from loopback by CONFIG SET requirepass. Or, where nobody else can reach this port,"
           + " start with protected-mode=no, or send CONFIG SET protected-mode no from loopback.";
   private static final long RETRY_NANOS = 20_000_000;
+  private static final long RETRY_MAX_NANOS = 250_000_000;
+
+  /** Just below Lettuce's timeout of 60 s, so that the application learns the cause. */
+  private static final long LOGIN_WAIT_NANOS = 55_000_000_000L;
 
   /** The wait for the map before start values answer a login. Libraries wait a second or more. */
   private static final long START_NANOS = 400_000_000;
@@ -94,12 +98,12 @@ public final class Logins {
 
   /** {@code AUTH}: {@code then} gets null or the error. After an error the client is who it was. */
   public void logIn(ClientContext client, String name, byte[] password, Consumer<String> then) {
-    long deadline = loop.now() + loop.clusterClient().deadline();
+    long began = loop.now();
+    long deadline = began + loop.clusterClient().deadline();
     Consumer<Failure> refused = error -> then.accept(refuse(client, name, error));
     Login login =
         login(client, name, password, account -> then.accept(accept(client, account)), refused);
-    Runnable byCluster =
-        () -> whenKnown(login::begin, error -> refused.accept(Failure.of(error)), deadline);
+    Runnable byCluster = () -> beginWhenKnown(client, login, refused, began);
     if (areKnown() || access.startAccount(name) == null) {
       byCluster.run();
       return;
@@ -117,6 +121,27 @@ public final class Logins {
     Login early = login(client, name, password, acceptedEarly, _ -> byCluster.run());
     long patience = Math.min(START_NANOS, loop.clusterClient().deadline());
     whenKnown(login::begin, _ -> early.beginByStartValues(), loop.now() + patience);
+  }
+
+  /**
+   * A RESP client waits much longer than for a command, because some libraries give up after a
+   * failed login. The others time out and reconnect by themselves.
+   */
+  private void beginWhenKnown(
+      ClientContext client, Login login, Consumer<Failure> refused, long since) {
+    long waited = loop.now() - since;
+    ClientTransport transport = client.transport();
+    boolean waitsLong = transport.protocol().equals("resp") && !transport.hasGivenUp();
+    long patience = waitsLong ? LOGIN_WAIT_NANOS : 0;
+    if (areKnown()) {
+      login.begin();
+    } else if (waited >= Math.max(patience, loop.clusterClient().deadline())) {
+      refused.accept(Failure.of(Routing.NO_MAP));
+    } else {
+      loop.later(
+          Math.clamp(waited / 10, RETRY_NANOS, RETRY_MAX_NANOS),
+          () -> beginWhenKnown(client, login, refused, since));
+    }
   }
 
   private Login login(

@@ -12,10 +12,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /** Client libraries need no restart after an outage, whenever they have connected. */
 @Tag("integration")
@@ -29,29 +31,39 @@ class OutageClientsTest {
   /** The application's user in the production guide. */
   private static final String RULES_OF_APP = "~* &* +@all -@admin -@dangerous +info";
 
+  /**
+   * The libraries that wait or retry while nothing can check their password. Sidekiq exits then, as
+   * it does when Redis is down at its start.
+   */
+  private static final List<String> PATIENT = List.of("bullmq", "redis-py", "jedis", "lettuce");
+
   @TempDir private Path dir;
 
   @Test
   void allWorkAfterAnOutageOfThirtySeconds() throws IOException {
     try (OutageClients clients = new OutageClients(dir);
         TestCluster cluster = TestCluster.start(3, 2, "--set", "aclfile=" + aclFile())) {
-      clients.start(ALL, "before", asApp(cluster.port()));
+      try (Jedis admin = new Jedis("127.0.0.1", cluster.port())) {
+        admin.aclSetUser("stored", ("on >secret " + RULES_OF_APP).split(" ", -1));
+      }
+      clients.start(ALL, "before", as("app", cluster.port()));
       clients.awaitWorking(RECOVERY);
 
       cluster.kill("node1");
       cluster.kill("node2");
-      clients.start(ALL, "during", asApp(cluster.port()));
-      clients.start(ALL, "at-a-new-router", asApp(startRouter(cluster)));
+      clients.start(ALL, "during", as("app", cluster.port()));
+      clients.start(ALL, "at-a-new-router", as("stored", startRouter(cluster)));
       Await.elapse(HALF_OF_THE_OUTAGE);
 
       cluster.kill("node3");
       int withoutMap = startRouter(cluster);
       clients.start(ALL, "without-a-map", "redis://127.0.0.1:" + withoutMap);
-      clients.start(ALL, "with-a-password-but-no-map", asApp(withoutMap));
+      clients.start(ALL, "with-a-password-but-no-map", as("app", withoutMap));
+      clients.start(PATIENT, "as-a-user-that-only-the-nodes-know", as("stored", withoutMap));
       Await.elapse(HALF_OF_THE_OUTAGE);
 
       cluster.heal();
-      clients.start(ALL, "after", asApp(cluster.port()));
+      clients.start(ALL, "after", as("app", cluster.port()));
       clients.awaitWorking(RECOVERY);
     }
   }
@@ -60,8 +72,8 @@ class OutageClientsTest {
     return Files.writeString(dir.resolve("users.acl"), "user app on >secret " + RULES_OF_APP);
   }
 
-  private static String asApp(int port) {
-    return "redis://app:secret@127.0.0.1:" + port;
+  private static String as(String user, int port) {
+    return "redis://" + user + ":secret@127.0.0.1:" + port;
   }
 
   /** Starts another router, and returns its port as soon as that takes connections. */

@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.AuthConfig;
@@ -100,12 +101,31 @@ class RouterStartTest extends Scenario {
   }
 
   @Test
+  void aLoginOfAUserThatOnlyTheClusterKnowsWaitsForTheEndOfAnOutage() {
+    start(1);
+    check("ACL SETUSER app on >secret ~* +@all", "+OK");
+    SimRouter router = restartWithoutMap();
+    Supplier<String> right = ask(client(), router, "AUTH app secret", null, false);
+    Supplier<String> wrong = ask(client(), router, "AUTH app guess", null, false);
+    pass(40 * SECOND);
+    assertNull(right.get());
+
+    world.network().heal();
+    await("both replies", () -> right.get() != null && wrong.get() != null);
+    assertEquals("+OK", right.get());
+    assertStarts("-WRONGPASS", wrong.get());
+  }
+
+  @Test
   void startValuesAdmitNoWrongPasswordAndNoCommandBeyondTheUsersRules() {
     startWithUsers();
     SimRouter router = restartWithoutMap();
     SimClient client = client();
-    assertStarts("-CLUSTERDOWN", reply(client, router, "AUTH app guess"));
-    assertStarts("-CLUSTERDOWN", reply(client, router, "AUTH nobody secret"));
+    for (String login : List.of("AUTH app guess", "AUTH nobody secret")) {
+      Supplier<String> refusal = ask(client, router, login, null, false);
+      pass(56 * SECOND);
+      assertStarts("-CLUSTERDOWN", refusal.get());
+    }
     assertStarts("-LOADING", reply(client, router, "INFO server"));
     assertEquals("+OK", reply(client, router, "AUTH reader secret"));
     assertStarts("-NOPERM", reply(client, router, "INFO server"));

@@ -100,7 +100,8 @@ public final class NodeConfig {
           "cluster.seed-wait",
           duration("0", "24h"),
           "20s",
-          "how long a founder without data waits for silent seeds before it creates a cluster");
+          "how long a founder without data waits for seeds that refuse connections, if no"
+              + " router knows a cluster");
   public static final Setting<Integer> CLUSTER_SHARDS =
       Setting.of(
           "cluster.shards",

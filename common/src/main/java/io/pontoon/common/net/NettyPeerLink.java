@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.pontoon.common.env.Randomness;
@@ -13,6 +14,7 @@ import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.socket.Transport;
 import io.pontoon.common.tls.PeerSecret;
 import io.pontoon.common.tls.TlsLayer;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -169,6 +171,7 @@ final class NettyPeerLink implements PeerLink {
     foundHost = place.getHostString();
     found = addresses;
     if (addresses.length == 0) {
+      target.onRefused();
       again(RETRY_MAX_MILLIS);
     } else if (!closed) {
       InetAddress next = addresses[Math.floorMod(attempts++, addresses.length)];
@@ -188,6 +191,10 @@ final class NettyPeerLink implements PeerLink {
               if (foundPlain && !closed) {
                 open(resolved);
               } else {
+                if (attempt.cause() instanceof ConnectException failure
+                    && !(failure instanceof ConnectTimeoutException)) {
+                  target.onRefused();
+                }
                 again(attempt.isSuccess() ? RETRY_MAX_MILLIS : RETRY_REFUSED_MILLIS);
               }
             });

@@ -16,6 +16,12 @@ public interface PeerTarget {
    */
   boolean isRight(Hello theirs);
 
+  /**
+   * Notes that nothing listens at the last address: its host has refused the connection, or its
+   * name has no address. A timeout is not reported, because a running process may be behind it.
+   */
+  default void onRefused() {}
+
   /** Notes that a member of another cluster of the same name has greeted at the last address. */
   default void onOtherCluster() {}
 

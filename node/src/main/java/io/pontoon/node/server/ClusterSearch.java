@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +32,10 @@ import org.slf4j.LoggerFactory;
  * cluster.seeds}, and leaves time for nodes that know this one to connect. If any of them has a
  * map, this node takes it and rejoins like any node that has lost its disk.
  *
- * <p>A seed that is down looks the same as one that has not had its first start. The search waits
- * {@code cluster.seed-wait} for it, because a first start must succeed without it. It runs on one
- * event loop.
+ * <p>A seed that refuses connections may not have had its first start, and a first start must
+ * succeed without it, so the search waits only {@code cluster.seed-wait} for it. The wait has no
+ * limit if there is any sign of a cluster: a router has a map, or a seed hangs or is cut off. The
+ * search runs on one event loop.
  */
 @NullMarked
 final class ClusterSearch {
@@ -48,6 +50,9 @@ final class ClusterSearch {
 
   /** A seed is empty when every attempt has said so for this long. It exceeds the DNS cache's. */
   private static final long EMPTY_NANOS = 1_200_000_000;
+
+  /** A seed is absent when no attempt has timed out for this long, and two attempts fit in it. */
+  private static final long ABSENT_NANOS = 5_000_000_000L;
 
   private static final long REPORT_NANOS = 5_000_000_000L;
 
@@ -110,9 +115,10 @@ final class ClusterSearch {
     List<HostPort> silent =
         probes.stream().filter(probe -> !probe.isEmpty).map(probe -> probe.seed).toList();
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(config.get(NodeConfig.CLUSTER_SEED_WAIT));
+    String sign = signOfCluster(now);
     boolean mayFound =
         now - began >= listenNanos(config)
-            && (silent.isEmpty() || now - began >= waitNanos)
+            && (silent.isEmpty() || (now - began >= waitNanos && sign == null))
             && probes.stream().noneMatch(probe -> probe.hasCluster);
     if (maps.agreedEpoch() > 0 || mayFound || identity.isStopped()) {
       if (mayFound && maps.agreedEpoch() == 0 && !silent.isEmpty()) {
@@ -130,11 +136,22 @@ final class ClusterSearch {
       reportedAt = now;
       log.warn(
           "node {} has no data, and waits for the seeds {}, which may hold its cluster; start them,"
-              + " or lower cluster.seed-wait if this is the first start",
+              + " or, if this is the first start, {}",
           self,
-          silent);
+          silent,
+          sign == null ? "lower cluster.seed-wait" : sign);
     }
     loop.schedule(this::check, CHECK_NANOS);
+  }
+
+  /** Returns how an operator removes a sign that a cluster exists, or null if there is none. */
+  private @Nullable String signOfCluster(long now) {
+    if (identity.feed().wasAskedByCluster()) {
+      return "stop the routers that know an earlier cluster, and restart this node";
+    }
+    return probes.stream().anyMatch(probe -> probe.mayHideCluster(now))
+        ? "remove those that hang or are unreachable from cluster.seeds"
+        : null;
   }
 
   /**
@@ -149,9 +166,26 @@ final class ClusterSearch {
     private boolean isAnswered;
     private boolean isEmpty;
     private boolean hasCluster;
+    private boolean wasRefused;
+    private boolean isRefused = true;
+    private long absentAt = began;
 
     Probe(HostPort seed) {
       this.seed = seed;
+    }
+
+    /** A founder never does, because a first start needs only a majority of the founders. */
+    boolean mayHideCluster(long now) {
+      return !isEmpty
+          && (!wasRefused || now - absentAt < 0)
+          && config.clusterNodes().stream()
+              .noneMatch(node -> node.host().equals(seed.host()) && node.port() == seed.port());
+    }
+
+    @Override
+    public void onRefused() {
+      isRefused = true;
+      wasRefused = true;
     }
 
     @Override
@@ -159,8 +193,12 @@ final class ClusterSearch {
       if (!isAnswered) {
         answers = 0;
         isEmpty = false;
+        if (!isRefused) {
+          absentAt = ports.clock().monotonicNanos() + ABSENT_NANOS;
+        }
       }
       isAnswered = false;
+      isRefused = false;
       return InetSocketAddress.createUnresolved(seed.host(), seed.port());
     }
 

@@ -46,6 +46,7 @@ public final class MapFeed {
   private final BooleanSupplier isMember;
   private final List<PeerChannel> routers = new CopyOnWriteArrayList<>();
   private NodesDown down = new NodesDown(List.of());
+  private volatile boolean wasAskedByCluster;
 
   /**
    * {@code isMember} tells whether this node has joined the cluster. Until then, its map may have
@@ -72,6 +73,11 @@ public final class MapFeed {
     routers.remove(router);
   }
 
+  /** Whether a process that already has a map has asked for a newer one. Any thread. */
+  boolean wasAskedByCluster() {
+    return wasAskedByCluster;
+  }
+
   /** Whether frames of this kind are for {@link #read}. */
   public static boolean takes(byte kind) {
     return kind == Frame.MAP || kind == Frame.MAP_PATCH || kind == Frame.MAP_REQUEST;
@@ -84,7 +90,11 @@ public final class MapFeed {
    */
   public void read(PeerChannel from, byte kind, ByteBuf body) {
     if (kind == Frame.MAP_REQUEST) {
-      answer(from, MapRequest.read(body));
+      MapRequest request = MapRequest.read(body);
+      if (request.epoch() > 0) {
+        wasAskedByCluster = true;
+      }
+      answer(from, request);
     } else if (from.hello().role() != Hello.Role.NODE) {
       throw new IllegalArgumentException("a frame of kind " + kind + " is not for nodes");
     } else if (kind == Frame.MAP) {

@@ -87,6 +87,12 @@ final class SimLink implements PeerLink {
         GREETING_NANOS);
   }
 
+  /** Nothing listens at the address. On the link's thread. */
+  void refused() {
+    target.onRefused();
+    again();
+  }
+
   /** It refused, or did not answer, or the connection broke. On the link's thread. */
   void again() {
     end = null;

@@ -247,7 +247,7 @@ public final class SimNetwork {
             return;
           }
           if (listening == null || listening.port() != port) {
-            world.after(delay(), () -> thread.execute(link::again));
+            world.after(delay(), () -> thread.execute(link::refused));
             return;
           }
           accept(link, thread, server, listening);

@@ -109,15 +109,61 @@ final class EmptyFounderTest extends Scenario {
   }
 
   @Test
-  void itWaitsAsLongAsConfiguredForSeedsThatHang() {
+  void itWaitsWithoutLimitWhileARouterKnowsTheCluster() {
+    grow(1, true);
+    stop(node(2));
+    stop(node(3));
+    restartEmpty(node(1));
+    pass(120 * SECOND);
+    assertFalse(node(1).core().isMember());
+
+    node(2).start();
+    node(3).start();
+    assertRejoins();
+  }
+
+  @Test
+  void itWaitsAsLongAsConfiguredIfNothingShowsACluster() {
     grow(1, true);
     node(1).restartWith(config -> config.with(NodeConfig.CLUSTER_SEED_WAIT, 3_600_000));
     pass(2 * SECOND);
+    world.routers().forEach(router -> separate(router, node(1)));
+    stop(node(2));
+    stop(node(3));
+    restartEmpty(node(1));
+    pass(120 * SECOND);
+    assertFalse(node(1).core().isMember());
+
+    node(2).start();
+    node(3).start();
+    world.network().heal();
+    assertRejoins();
+  }
+
+  @Test
+  void itWaitsWithoutLimitForSeedsThatAreCutOff() {
+    grow(1, true);
+    world.routers().forEach(router -> separate(router, node(1)));
+    separate(node(1), node(2));
+    separate(node(1), node(3));
+    restartEmpty(node(1));
+    pass(120 * SECOND);
+    assertFalse(node(1).core().isMember());
+
+    world.network().heal();
+    assertRejoins();
+  }
+
+  @Test
+  void itWaitsWithoutLimitForSeedsThatHang() {
+    grow(1, true);
+    world.routers().forEach(router -> separate(router, node(1)));
     List.of(node(2), node(3))
         .forEach(node -> node.processRun().pauseUntil(world.time() + 60 * SECOND));
     restartEmpty(node(1));
     pass(55 * SECOND);
     assertFalse(node(1).core().isMember());
+    world.network().heal();
     assertRejoins();
   }
 

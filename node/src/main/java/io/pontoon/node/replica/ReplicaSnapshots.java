@@ -197,7 +197,7 @@ public final class ReplicaSnapshots {
   private boolean hasTurn() {
     long bytes = replica.machine().storedBytes();
     boolean isFree = isDueByTime() || (bytes < SMALL_BYTES && cost.isLong(state()));
-    return (isFree && !wanted) || host.takeSnapshotTurn(bytes, wanted);
+    return (isFree && !wanted) || host.takeSnapshotTurn(state().logBytes(), wanted);
   }
 
   private boolean isLogOld() {

@@ -75,6 +75,14 @@ public final class ReplayCost {
       this(bytes, keys, 0);
     }
 
+    /**
+     * The length of log that justifies a snapshot. Cold values cost more than those in memory, but
+     * count less than twice, so that the log stays below the WAL's bound of twice the data.
+     */
+    public long logBytes() {
+      return bytes + coldBytes / 4 * 3;
+    }
+
     /** Estimates a snapshot's duration as a nanosecond per byte, plus costs for keys and reads. */
     long snapshotNanos() {
       return bytes + coldBytes * SNAPSHOT_NANOS_PER_COLD_BYTE + keys * SNAPSHOT_NANOS_PER_KEY;
@@ -137,7 +145,7 @@ public final class ReplayCost {
    * may grow as large as the state.
    */
   public boolean isLong(State state) {
-    return bytes > afterBytes && bytes > state.bytes();
+    return bytes > afterBytes && bytes > state.logBytes();
   }
 
   public boolean isSlow(State state, int replicasOfLane) {

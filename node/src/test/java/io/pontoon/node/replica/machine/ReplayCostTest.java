@@ -49,6 +49,16 @@ final class ReplayCostTest {
   }
 
   @Test
+  void coldDataLetsTheLogGrowLongerButNotToTwiceItsSize() {
+    ReplayCost.State cold = new ReplayCost.State(100_000_000, 100_000, 100_000_000);
+    apply(150, 1_000_000, MILLI);
+    assertTrue(cost.isLong(new ReplayCost.State(100_000_000, 100_000)));
+    assertFalse(cost.isLong(cold));
+    apply(30, 1_000_000, MILLI);
+    assertTrue(cost.isLong(cold));
+  }
+
+  @Test
   void aPauseOfTheThreadMakesNoSnapshotDue() {
     apply(1, 100, 5_000 * MILLI);
     assertFalse(cost.isSlow(SMALL, 256));

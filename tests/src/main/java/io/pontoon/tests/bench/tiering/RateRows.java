@@ -59,7 +59,7 @@ final class RateRows {
   static void hot(ClusterPair pair) throws Exception {
     pair.load();
     hotKeys(
-        pair.run, pair.tiered.port, pair.reference.port, "of hot keys, against tiering off", 0.9);
+        pair.run, pair.tiered.port, pair.reference.port, "of hot keys, against tiering off", 0.95);
   }
 
   /** Writes the keys first, because only a write brings a cold value back into memory. */

@@ -140,6 +140,11 @@ public final class SimConnection {
       frame.release();
     }
 
+    /** The greeting of this end; null until it is active. */
+    Hello self() {
+      return self;
+    }
+
     void stall(Packet packet) {
       stalled.add(packet);
       stalledBytes += packet.length();

@@ -361,8 +361,9 @@ public final class SimNetwork {
     }
     SimConnection.End found = null;
     for (SimConnection.End end : to.processRun().ends()) {
-      boolean same =
-          end.hello() == null || gone.hello() == null || end.hello().role() == gone.hello().role();
+      // The sender knows its role even if its greeting has never arrived.
+      Hello sender = gone.other().self();
+      boolean same = end.hello() == null || sender == null || end.hello().role() == sender.role();
       if (same && end.other().processRun.process() == from && end.isServer()) {
         found = end;
       }

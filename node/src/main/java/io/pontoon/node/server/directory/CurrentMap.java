@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest map that this node knows. One in which nodes or replicas are others is on disk before
- * anybody here acts by it: of these, what a later run finds is never older than what an earlier one
- * did.
+ * The newest map that this node knows. One in which nodes, replicas or users differ is on disk
+ * before anybody here acts by it: of these, what a later run finds is never older than what an
+ * earlier one did.
  */
 public final class CurrentMap {
   /** Where the map is stored. */
@@ -188,7 +188,9 @@ public final class CurrentMap {
     Kept before = kept;
     Kept taken = new Kept(next, true);
     ClusterMap known = before.agreed ? before.map : null;
-    if (before.agreed && before.map.hasSamePlaces(next)) {
+    // After a restart, routers check logins against the stored map until the meta group is back.
+    boolean hasSameUsers = before.map.users().revision() == next.users().revision();
+    if (before.agreed && before.map.hasSamePlaces(next) && hasSameUsers) {
       // Where slots are stands in the groups' own logs: whoever finds an older map after a crash
       // learns of it there, and those who wait for a slot need not wait for this disk.
       kept = taken;

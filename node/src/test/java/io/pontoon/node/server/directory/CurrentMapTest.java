@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.acl.UserChange;
+import io.pontoon.common.acl.Users;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.Bootstrap;
@@ -120,6 +122,17 @@ class CurrentMapTest {
     keeper.offer(weighed(FIRST, 2));
     run();
     assertEquals(2, saved().epoch());
+  }
+
+  @Test
+  void aMapWithOtherUsersIsOnDiskBeforeItIsPublished() {
+    keeper.offer(FIRST);
+    run();
+    keeper.onChange((before, map) -> assertEquals(map.users(), saved().users()));
+    UserChange change = new UserChange(0, List.of(), List.of("app"), Users.Seed.NONE);
+    keeper.offer(MapChange.applyAll(FIRST, List.of(new MapChange.UsersChanged(change))));
+    run();
+    assertEquals(1, saved().users().revision());
   }
 
   @Test

@@ -58,6 +58,9 @@ final class HostLookup {
   /** Names that were not found the last time; each is logged once. */
   private final Set<String> unknown = ConcurrentHashMap.newKeySet();
 
+  /** The unknown names about which no name server has answered. */
+  private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
+
   HostLookup(Resolver resolver) {
     this.resolver = resolver;
     this.threads =
@@ -89,16 +92,34 @@ final class HostLookup {
     return mine;
   }
 
+  /** Whether the last lookup failed for lack of a name server, so that the host may exist. */
+  boolean isUnanswered(String host) {
+    return unanswered.contains(host);
+  }
+
+  /** Only the text of glibc or musl shows EAI_AGAIN. A cached failure has just the host's name. */
+  private void classify(String host, String reason) {
+    if (reason.contains("Temporary failure") || reason.contains("Try again")) {
+      if (unanswered.size() < UNKNOWN_MAX) {
+        unanswered.add(host);
+      }
+    } else if (!reason.equals(host)) {
+      unanswered.remove(host);
+    }
+  }
+
   private void look(String host, CompletableFuture<InetAddress[]> result) {
     try {
       InetAddress[] found = resolver.addresses(host);
       asked.remove(host);
+      unanswered.remove(host);
       if (unknown.remove(host)) {
         log.info("host {} resolves again", host);
       }
       result.complete(found);
     } catch (UnknownHostException | RuntimeException failed) {
       asked.remove(host);
+      classify(host, String.valueOf(failed.getMessage()));
       if (unknown.size() < UNKNOWN_MAX && unknown.add(host)) {
         log.warn("cannot resolve host {}: {}", host, failed.getMessage());
       }

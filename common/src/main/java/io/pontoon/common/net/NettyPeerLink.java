@@ -171,7 +171,9 @@ final class NettyPeerLink implements PeerLink {
     foundHost = place.getHostString();
     found = addresses;
     if (addresses.length == 0) {
-      target.onRefused();
+      if (!lookup.isUnanswered(foundHost)) {
+        target.onRefused();
+      }
       again(RETRY_MAX_MILLIS);
     } else if (!closed) {
       InetAddress next = addresses[Math.floorMod(attempts++, addresses.length)];

@@ -18,7 +18,8 @@ public interface PeerTarget {
 
   /**
    * Notes that nothing listens at the last address: its host has refused the connection, or its
-   * name has no address. A timeout is not reported, because a running process may be behind it.
+   * name has no address. A timeout or a silent name server is not reported, because a running
+   * process may be behind it.
    */
   default void onRefused() {}
 

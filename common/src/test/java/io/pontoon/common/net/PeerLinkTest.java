@@ -14,8 +14,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -106,5 +108,44 @@ class PeerLinkTest {
     }
     assertTrue(asked.get() >= 3, "looked up " + asked.get() + " times");
     assertTrue(askers.stream().noneMatch(thread -> thread.startsWith("link-test")), "" + askers);
+  }
+
+  /** A host that is cut off reaches no name server either, while its peers are running. */
+  @Test
+  void onlyANameThatDoesNotExistCountsAsRefused() throws InterruptedException {
+    List<String> failures =
+        List.of(
+            "node-1: Temporary failure in name resolution",
+            "node-1", // the JVM has cached that failure
+            "node-1: Name or service not known");
+    AtomicInteger asked = new AtomicInteger();
+    HostLookup failing =
+        new HostLookup(
+            host -> {
+              throw new UnknownHostException(failures.get(Math.min(asked.getAndIncrement(), 2)));
+            });
+    BlockingQueue<Integer> refusedAt = new LinkedBlockingQueue<>();
+    PeerTarget name =
+        new PeerTarget() {
+          @Override
+          public InetSocketAddress next() {
+            return InetSocketAddress.createUnresolved("node-1", 1);
+          }
+
+          @Override
+          public boolean isRight(Hello theirs) {
+            return true;
+          }
+
+          @Override
+          public void onRefused() {
+            refusedAt.add(asked.get());
+          }
+        };
+    NettyPeerNetwork network =
+        new NettyPeerNetwork(loops, failing, Tls.NONE, ClusterIdCheck.ofRouter());
+    Hello self = new Hello(Hello.Role.ROUTER, 1, "test");
+    loop.execute(() -> network.connect(loop, name, self, handler));
+    assertEquals(3, refusedAt.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
   }
 }

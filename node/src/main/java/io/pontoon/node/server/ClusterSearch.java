@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A seed that refuses connections may not have had its first start, and a first start must
  * succeed without it, so the search waits only {@code cluster.seed-wait} for it. The wait has no
- * limit if there is any sign of a cluster: a router has a map, or a seed hangs or is cut off. The
- * search runs on one event loop.
+ * limit if there is any sign of a cluster: a router has a map, or a seed hangs or is cut off. Seeds
+ * that are all empty end the search, unless a router knows a further node. The search runs on one
+ * event loop.
  */
 @NullMarked
 final class ClusterSearch {
@@ -116,8 +117,10 @@ final class ClusterSearch {
         probes.stream().filter(probe -> !probe.isEmpty).map(probe -> probe.seed).toList();
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(config.get(NodeConfig.CLUSTER_SEED_WAIT));
     String sign = signOfCluster(now);
+    List<Integer> missing = missingNodes();
     boolean mayFound =
         now - began >= listenNanos(config)
+            && missing.isEmpty()
             && (silent.isEmpty() || (now - began >= waitNanos && sign == null))
             && probes.stream().noneMatch(probe -> probe.hasCluster);
     if (maps.agreedEpoch() > 0 || mayFound || identity.isStopped()) {
@@ -135,13 +138,25 @@ final class ClusterSearch {
     if (now - reportedAt >= REPORT_NANOS) {
       reportedAt = now;
       log.warn(
-          "node {} has no data, and waits for the seeds {}, which may hold its cluster; start them,"
+          "node {} has no data, and waits for {}, which may hold its cluster; start them,"
               + " or, if this is the first start, {}",
           self,
-          silent,
+          silent.isEmpty() ? "the nodes " + missing : "the seeds " + silent,
           sign == null ? "lower cluster.seed-wait" : sign);
     }
     loop.schedule(this::check, CHECK_NANOS);
+  }
+
+  /**
+   * Returns the nodes that a router knows and that may still have data. The seeds need not lead to
+   * them: a name for all nodes omits those that have no address at the moment.
+   */
+  private List<Integer> missingNodes() {
+    return identity.feed().nodesOfRouter().stream()
+        .filter(id -> id != self)
+        .filter(id -> config.clusterNodes().stream().noneMatch(founder -> founder.id() == id))
+        .filter(id -> probes.stream().noneMatch(probe -> probe.answering.contains((long) id)))
+        .toList();
   }
 
   /** Returns how an operator removes a sign that a cluster exists, or null if there is none. */

@@ -47,6 +47,7 @@ public final class MapFeed {
   private final List<PeerChannel> routers = new CopyOnWriteArrayList<>();
   private NodesDown down = new NodesDown(List.of());
   private volatile boolean wasAskedByCluster;
+  private volatile List<Integer> nodesOfRouter = List.of();
 
   /**
    * {@code isMember} tells whether this node has joined the cluster. Until then, its map may have
@@ -78,6 +79,11 @@ public final class MapFeed {
     return wasAskedByCluster;
   }
 
+  /** Nodes in the map of the last router that has asked for a newer one. Any thread. */
+  List<Integer> nodesOfRouter() {
+    return nodesOfRouter;
+  }
+
   /** Whether frames of this kind are for {@link #read}. */
   public static boolean takes(byte kind) {
     return kind == Frame.MAP || kind == Frame.MAP_PATCH || kind == Frame.MAP_REQUEST;
@@ -93,6 +99,9 @@ public final class MapFeed {
       MapRequest request = MapRequest.read(body);
       if (request.epoch() > 0) {
         wasAskedByCluster = true;
+      }
+      if (!request.lastNodes().isEmpty()) {
+        nodesOfRouter = request.lastNodes();
       }
       answer(from, request);
     } else if (from.hello().role() != Hello.Role.NODE) {
@@ -120,12 +129,12 @@ public final class MapFeed {
     if (epoch > maps.agreedEpoch()) {
       ask(node, ownRequest());
     } else {
-      answer(node, new MapRequest(maps.map().clusterId(), epoch));
+      answer(node, new MapRequest(maps.map().clusterId(), epoch, List.of()));
     }
   }
 
   private MapRequest ownRequest() {
-    return new MapRequest(maps.map().clusterId(), maps.agreedEpoch());
+    return new MapRequest(maps.map().clusterId(), maps.agreedEpoch(), List.of());
   }
 
   private static void ask(PeerChannel node, MapRequest request) {

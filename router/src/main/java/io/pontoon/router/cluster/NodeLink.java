@@ -233,8 +233,7 @@ final class NodeLink implements PeerHandler {
   void askForMap() {
     if (peer.isUp()) {
       RouteTable known = clusterClient.table();
-      MapRequest request =
-          known == null ? MapRequest.WHOLE : new MapRequest(known.map().clusterId(), known.epoch());
+      MapRequest request = known == null ? MapRequest.WHOLE : MapRequest.ofRouter(known.map());
       peer.sendIfUp(Frame.of(allocator, Frame.MAP_REQUEST, request));
     }
   }

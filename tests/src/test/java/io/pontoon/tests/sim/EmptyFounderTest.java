@@ -122,6 +122,26 @@ final class EmptyFounderTest extends Scenario {
     assertRejoins();
   }
 
+  /** A name for all nodes leads only to the founder itself while the others have no address. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void itWaitsForNodesThatOnlyARouterKnows(boolean isItsOwnSeed) {
+    grow(1, true);
+    List<HostPort> seeds =
+        isItsOwnSeed ? List.of(new HostPort("127.0.0.1", Plan.FIRST_PORT)) : List.of();
+    node(1).restartWith(config -> config.with(NodeConfig.CLUSTER_SEEDS, seeds));
+    pass(3 * SECOND);
+    stop(node(2));
+    stop(node(3));
+    restartEmpty(node(1));
+    pass(60 * SECOND);
+    assertFalse(node(1).core().isMember());
+
+    node(2).start();
+    node(3).start();
+    assertRejoins();
+  }
+
   @Test
   void itWaitsAsLongAsConfiguredIfNothingShowsACluster() {
     grow(1, true);

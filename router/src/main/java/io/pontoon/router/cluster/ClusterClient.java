@@ -52,6 +52,8 @@ import java.util.function.IntFunction;
  * that loop only.
  */
 public final class ClusterClient implements NodeSender {
+  private static final long MAP_ARRIVAL_NANOS = 500_000_000;
+
   private static final int EARLY_MAX = 65_536;
 
   private final ClientSettings settings;
@@ -81,6 +83,8 @@ public final class ClusterClient implements NodeSender {
   private final FollowerReads reads;
   private final SlotBarrier slotBarrier = new SlotBarrier();
   private final List<Runnable> later = new ArrayList<>();
+  private boolean hasKnownLeader;
+  private long firstLeaderAt;
   private Rerouter rerouter = (command, now) -> command.sink().onMoved();
   private LateReplies lateReplies;
   private BiConsumer<Integer, NoticeBatch> notices = (group, batch) -> {};
@@ -289,6 +293,14 @@ public final class ClusterClient implements NodeSender {
   /** When the batch of replies that is being delivered arrived; else {@link Long#MIN_VALUE}. */
   public long replyArrivedAt() {
     return replyArrivedAt;
+  }
+
+  /**
+   * Whether the map may be one that a node has stored before it missed some changes. Nodes exchange
+   * their maps before they can elect a leader.
+   */
+  public boolean mayHaveOldMap(long now) {
+    return !hasKnownLeader || now - firstLeaderAt < MAP_ARRIVAL_NANOS;
   }
 
   /** The node believed to lead a group, the meta group among them; 0 when none is known. */
@@ -504,6 +516,10 @@ public final class ClusterClient implements NodeSender {
 
   void onLeaderInfo(LeaderInfo leaderInfo) {
     wake.run();
+    if (!hasKnownLeader && leaderInfo.leader() != 0) {
+      hasKnownLeader = true;
+      firstLeaderAt = clock.monotonicNanos();
+    }
     GroupLink link = groups.find(leaderInfo.group());
     if (leaderInfo.group() == GroupInfo.META) {
       admin.changes.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());

@@ -98,12 +98,10 @@ public final class Logins {
 
   /** {@code AUTH}: {@code then} gets null or the error. After an error the client is who it was. */
   public void logIn(ClientContext client, String name, byte[] password, Consumer<String> then) {
-    long began = loop.now();
-    long deadline = began + loop.clusterClient().deadline();
+    long deadline = loop.now() + loop.clusterClient().deadline();
     Consumer<Failure> refused = error -> then.accept(refuse(client, name, error));
-    Login login =
-        login(client, name, password, account -> then.accept(accept(client, account)), refused);
-    Runnable byCluster = () -> beginWhenKnown(client, login, refused, began);
+    Consumer<Account> accepted = account -> then.accept(accept(client, account));
+    WaitingLogin byCluster = new WaitingLogin(client, name, password, accepted, refused);
     if (areKnown() || access.startAccount(name) == null) {
       byCluster.run();
       return;
@@ -120,27 +118,62 @@ public final class Logins {
         };
     Login early = login(client, name, password, acceptedEarly, _ -> byCluster.run());
     long patience = Math.min(START_NANOS, loop.clusterClient().deadline());
-    whenKnown(login::begin, _ -> early.beginByStartValues(), loop.now() + patience);
+    whenKnown(byCluster, _ -> early.beginByStartValues(), loop.now() + patience);
   }
 
   /**
-   * A RESP client waits much longer than for a command, because some libraries give up after a
-   * failed login. The others time out and reconnect by themselves.
+   * A login that waits until the cluster's current users are known. A RESP client waits much longer
+   * than for a command, because some libraries give up after a failed login. The others time out
+   * and reconnect by themselves.
    */
-  private void beginWhenKnown(
-      ClientContext client, Login login, Consumer<Failure> refused, long since) {
-    long waited = loop.now() - since;
-    ClientTransport transport = client.transport();
-    boolean waitsLong = transport.protocol().equals("resp") && !transport.hasGivenUp();
-    long patience = waitsLong ? LOGIN_WAIT_NANOS : 0;
-    if (areKnown()) {
-      login.begin();
-    } else if (waited >= Math.max(patience, loop.clusterClient().deadline())) {
-      refused.accept(Failure.of(Routing.NO_MAP));
-    } else {
-      loop.later(
-          Math.clamp(waited / 10, RETRY_NANOS, RETRY_MAX_NANOS),
-          () -> beginWhenKnown(client, login, refused, since));
+  private final class WaitingLogin implements Runnable {
+    private final ClientContext client;
+    private final Login login;
+    private final Consumer<Failure> refused;
+    private final long began = loop.now();
+
+    WaitingLogin(
+        ClientContext client,
+        String name,
+        byte[] password,
+        Consumer<Account> accepted,
+        Consumer<Failure> refused) {
+      this.client = client;
+      this.refused = refused;
+      this.login =
+          login(client, name, password, accepted, error -> refuse(error, access.users().current()));
+    }
+
+    @Override
+    public void run() {
+      if (areKnown()) {
+        login.begin();
+      } else if (!waits(this)) {
+        refused.accept(Failure.of(Routing.NO_MAP));
+      }
+    }
+
+    /** The first node after an outage may have missed the user or its new password. */
+    private void refuse(Failure error, UserDirectory.Snapshot checked) {
+      if (checked != access.users().current()) {
+        login.begin();
+      } else if (!error.is(Failure.Kind.WRONGPASS)
+          || !loop.clusterClient().mayHaveOldMap(loop.now())
+          || !waits(() -> refuse(error, checked))) {
+        refused.accept(error);
+      }
+    }
+
+    /** Schedules another attempt, unless the client has waited long enough. */
+    private boolean waits(Runnable again) {
+      ClientTransport transport = client.transport();
+      boolean waitsLong = transport.protocol().equals("resp") && !transport.hasGivenUp();
+      long waited = loop.now() - began;
+      if (waited >= Math.max(waitsLong ? LOGIN_WAIT_NANOS : 0, loop.clusterClient().deadline())) {
+        return false;
+      }
+      loop.later(Math.clamp(waited / 10, RETRY_NANOS, RETRY_MAX_NANOS), again);
+      return true;
     }
   }
 

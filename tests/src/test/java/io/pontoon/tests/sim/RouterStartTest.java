@@ -117,6 +117,29 @@ class RouterStartTest extends Scenario {
   }
 
   @Test
+  void aLoginIsNotRefusedByTheMapOfANodeThatHasMissedItsUser() {
+    start(1);
+    List<SimNode> nodes = world.nodes();
+    nodes.forEach(node -> node.downFor(3_600 * SECOND));
+    nodes.getLast().die(SimProcess.End.KILLED);
+    check("ACL SETUSER app on >secret ~* +@all", "+OK");
+    pass(SECOND);
+    nodes.subList(0, 2).forEach(node -> node.die(SimProcess.End.KILLED));
+    router(1).die(SimProcess.End.KILLED);
+    router(1).start();
+    nodes.getLast().start();
+    pass(3 * SECOND);
+    Supplier<String> right = ask(client(), router(1), "AUTH app secret", null, false);
+    Supplier<String> wrong = ask(client(), router(1), "AUTH app guess", null, false);
+    pass(20 * SECOND);
+
+    nodes.getFirst().start();
+    await("both replies", () -> right.get() != null && wrong.get() != null);
+    assertEquals("+OK", right.get());
+    assertStarts("-WRONGPASS", wrong.get());
+  }
+
+  @Test
   void startValuesAdmitNoWrongPasswordAndNoCommandBeyondTheUsersRules() {
     startWithUsers();
     SimRouter router = restartWithoutMap();

@@ -202,7 +202,7 @@ final class NodeDeparture {
   }
 
   /** What is asked here may be asked twice, so it may also have been done the first time. */
-  private static boolean mayPass(RouterClient.Told told) {
+  static boolean mayPass(RouterClient.Told told) {
     return !told.done() && MAY_PASS.stream().anyMatch(told.first()::startsWith);
   }
 

@@ -56,7 +56,7 @@ final class ScaleDown {
     log.info("node {} was scaled down: it is leaving the cluster", self);
     while (decommission(self, steps) && awaitNoReplicas(self, steps)) {
       steps.markLeft(true);
-      RouterClient.Told told = steps.ask("REMOVE");
+      RouterClient.Told told = remove(self, steps);
       // The node's own map may have lagged behind the one that gave it another replica.
       if (told.done() || !told.first().contains("holds replicas")) {
         log.info("node {} has left the cluster{}", self, told.done() ? "" : ": " + told.first());
@@ -66,6 +66,16 @@ final class ScaleDown {
       steps.pause(POLL_MILLIS);
     }
     return false;
+  }
+
+  /** Repeats the request during an outage, because nobody else would remove this member. */
+  private RouterClient.Told remove(int self, Steps steps) {
+    RouterClient.Told told = steps.ask("REMOVE");
+    while (NodeDeparture.mayPass(told) && maps.get().node(self) != null && !steps.isWantedAgain()) {
+      steps.pause(POLL_MILLIS);
+      told = steps.ask("REMOVE");
+    }
+    return told;
   }
 
   private static boolean decommission(int self, Steps steps) {

@@ -54,7 +54,7 @@ final class ScaleDownTest {
   }
 
   /** Node 5, whose first request to leave is undone by a RECOMMISSION. */
-  private final class RecommissionedOnce implements ScaleDown.Steps {
+  private class RecommissionedOnce implements ScaleDown.Steps {
     final List<String> asked = new ArrayList<>();
 
     @Override
@@ -100,6 +100,23 @@ final class ScaleDownTest {
     assertEquals(
         List.of("DECOMMISSION", "mark", "REMOVE", "unmark", "DECOMMISSION", "mark", "REMOVE"),
         steps.asked);
+  }
+
+  @Test
+  void aNodeRepeatsItsRemovalUntilAnOutageHasEnded() {
+    ClusterMap withoutReplicas = cluster(4, 3);
+    map = withoutReplicas.next(map.nodes(), withoutReplicas.groups());
+    RecommissionedOnce steps =
+        new RecommissionedOnce() {
+          @Override
+          public RouterClient.Told ask(String verb) {
+            asked.add(verb);
+            boolean isDown = verb.equals("REMOVE") && waited < 1_000;
+            return new RouterClient.Told(!isDown, List.of(isDown ? "CLUSTERDOWN no leader" : "OK"));
+          }
+        };
+    assertTrue(new ScaleDown(1, () -> map).leave(5, steps));
+    assertEquals(6, Collections.frequency(steps.asked, "REMOVE"));
   }
 
   @Test

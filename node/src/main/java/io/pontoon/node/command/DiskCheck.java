@@ -6,6 +6,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.WriteSize;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
@@ -58,19 +59,28 @@ public final class DiskCheck {
     return ids;
   }
 
-  /**
-   * Whether the current entry has no room for a command.
-   *
-   * @param mayAdd whether it may add its own arguments even to a full disk, as the calls of a
-   *     script that has begun to write may
-   */
-  public static boolean refuses(Execution x, CommandSpec spec, Args args, boolean mayAdd) {
+  /** Whether the current entry has no room for a command, or for a script's first write. */
+  public static boolean refuses(Execution x, CommandSpec spec, Args args) {
     long room = x.settings().diskRoom();
     if (room == Long.MAX_VALUE || !spec.isWrite()) {
       return false;
     }
-    return (room == 0 && !mayAdd && DiskEffect.of(spec, args) == DiskEffect.ADDS)
-        || addedBytes(x.keyspace, spec, args) > Math.max(room, SMALL_BYTES);
+    return (room == 0 && DiskEffect.of(spec, args) == DiskEffect.ADDS)
+        || exceedsRoom(x, addedBytes(x.keyspace, spec, args));
+  }
+
+  /** Whether one write of the current entry may not add so many bytes beyond its own size. */
+  public static boolean exceedsRoom(Execution x, long bytes) {
+    return bytes > Math.max(x.settings().diskRoom(), SMALL_BYTES);
+  }
+
+  /** About the most that a script's call adds. Its arguments count, because no entry holds them. */
+  public static long addedByCall(Execution x, CommandSpec spec, Args args) {
+    if (x.settings().diskRoom() == Long.MAX_VALUE || !spec.isWrite()) {
+      return 0;
+    }
+    long own = DiskEffect.of(spec, args) == DiskEffect.ADDS ? CommandCodec.sizeBound(args) : 0;
+    return own + addedBytes(x.keyspace, spec, args);
   }
 
   /** About the most that a command adds beyond its arguments. It is the same on all replicas. */

@@ -378,7 +378,7 @@ public final class EntryWriter {
     }
     if (journal != null) { // Patches cannot lengthen a string again.
       locate(entry);
-      journal.changing(cell, placedHash);
+      journal.changing(cell, placedHash, this);
     }
     if (newLength < length / 2 || !Cell.needsWide(keyLength, newLength)) {
       return splice(entry, newLength, length - newLength, keyScratch, 0, 0);
@@ -563,7 +563,7 @@ public final class EntryWriter {
     }
     countCold(entry, slot, -1);
     if (journal != null && count == ALL) {
-      journal.changing(arena.address(entry), hash);
+      journal.changing(arena.address(entry), hash, this);
     } else if (journal != null) {
       journal.changing(arena.address(entry), hash, from, count, this);
     }

@@ -102,11 +102,6 @@ public final class Journals {
     keyspace.writer().keepsIn(null);
   }
 
-  /** Whether no change can be undone. */
-  boolean isIdle() {
-    return journal.bytes() == 0 && openJournal.bytes() == 0;
-  }
-
   /** The size of what {@link #endSuspended} will free, which is the same on all replicas. */
   public long suspendedBytes() {
     return openJournal.bytes();

@@ -166,9 +166,7 @@ public final class Tiering {
       sweep.adopt(overflow);
     }
     mapped.due().forEach(sweep::adopt);
-    if (keyspace.journals().isIdle()) {
-      values.deleteUnusedFiles();
-    }
+    values.deleteUnusedFiles();
     long hot = keyspace.memory().usedBytes() - savedBytes() + otherBytes;
     long movable = Math.max(0, values.movableBytes() - BYTES_OF_VISIT * values.entries());
     values.chooseSparseFiles();

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.cold.HeldFiles;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Stub;
@@ -37,7 +38,7 @@ final class UndoJournal {
   /** Bytes of a string follow its key. */
   private static final int PATCH = 3;
 
-  /** The body of a stub follows its key. No file is deleted while a journal has records. */
+  /** The body of a stub follows its key. Its file is one of {@link #held}. */
   private static final int STUB = 4;
 
   // Fields of a record. Records begin at multiples of eight.
@@ -55,6 +56,7 @@ final class UndoJournal {
   private static final int KEY = 34;
 
   private final JournalLog log;
+  private final HeldFiles held = new HeldFiles();
 
   /** The total size of the records. */
   private long end;
@@ -91,14 +93,14 @@ final class UndoJournal {
   }
 
   /** An entry is about to be changed or removed. */
-  void changing(long cell, long hash) {
+  void changing(long cell, long hash, EntryWriter writer) {
     int place = find(cell, hash);
     if (known[place] != 0 && kind(known[place]) != SHAPE) {
       return;
     }
     int length = Cell.valueLength(cell);
-    if (!Cell.isStub(cell)) {
-      remember(place, append(WHOLE, cell, hash, Cell.valueAt(cell), length));
+    if (!Cell.isStub(cell) || !held.hold(writer.cold(), cell)) {
+      remember(place, append(WHOLE, cell, hash, writer.valueAt(cell), length));
       return;
     }
     long record = append(STUB, cell, hash, Stub.body(cell), Stub.BODY);
@@ -113,7 +115,7 @@ final class UndoJournal {
    */
   void changing(long cell, long hash, int from, int count, EntryWriter writer) {
     if (Cell.valueLength(cell) <= COPIED_BYTES_MAX || Cell.type(cell) != ValueType.STRING.code) {
-      changing(cell, hash);
+      changing(cell, hash, writer);
       return;
     }
     int place = find(cell, hash);
@@ -129,7 +131,7 @@ final class UndoJournal {
     }
     long patched = NativeMemory.getInt(shape + POSITION) + size(Cell.keyLength(cell), count);
     if (patched > length) {
-      changing(cell, hash);
+      changing(cell, hash, writer);
     } else {
       NativeMemory.putInt(shape + POSITION, (int) patched);
       int kept = Math.min(count, length - from);
@@ -271,6 +273,7 @@ final class UndoJournal {
       return;
     }
     log.clear();
+    held.release();
     end = 0;
     omittedBytes = 0;
     last = 0;

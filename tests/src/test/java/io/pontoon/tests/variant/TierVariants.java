@@ -35,9 +35,9 @@ final class TierVariants {
       List.of(
           Variant.of(
                   "a cold file is deleted while an undo journal needs it",
-                  TIERING,
-                  "if (keyspace.journals().isIdle()) {",
-                  "if (step > 0) {",
+                  STORE + "cold/HeldFiles.java",
+                  "if (files.add(file)) {",
+                  "if (files.contains(file)) {",
                   3,
                   "a stub without its file|is damaged")
               .under("killed-script", 0),

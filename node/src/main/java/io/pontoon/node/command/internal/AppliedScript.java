@@ -102,6 +102,12 @@ final class AppliedScript {
   /** A full disk lets a script go on once it has deleted or moved something. */
   private boolean hasWritten;
 
+  /**
+   * What its calls have added to the disk, less its arguments and what it has read. So it may move
+   * any amount of data, as a worker does with due jobs, but may not create much.
+   */
+  private long addedBytes;
+
   AppliedScript(
       Execution x,
       ScriptScope scope,
@@ -120,6 +126,7 @@ final class AppliedScript {
     this.isTimed = ScriptRequest.has(x.args, ScriptRequest.TIMED);
     this.sentMicros = isTimed ? ScriptRequest.sentMicros(x.args) : 0;
     this.locks = x.transactions.locks();
+    this.addedBytes = -CommandCodec.sizeBound(x.args);
     this.database = x.database();
     this.mayGrow = !scope.group().isOverMemory() || invocation.allowsOom();
     this.hasWholeGroup = ScriptRequest.has(x.args, ScriptRequest.WHOLE_GROUP);
@@ -161,6 +168,9 @@ final class AppliedScript {
     elements = 0;
     touched = 0;
     touchedMost = 0;
+    if (x.settings().diskRoom() > 0) {
+      addedBytes = Math.min(addedBytes, 0); // The leader has measured the room anew.
+    }
     return proceed();
   }
 
@@ -215,6 +225,7 @@ final class AppliedScript {
         return refusal;
       }
       bytes += x.reply.length() - begin;
+      addedBytes -= x.reply.length() - begin;
       run.reply(x.reply.array(), begin, x.reply.length() - begin);
       x.reply.truncate(begin);
     }
@@ -322,9 +333,13 @@ final class AppliedScript {
     if (refusal != null) {
       return refusal;
     }
-    if (DiskCheck.refuses(x, spec, named, hasWritten)) {
+    if (!hasWritten && DiskCheck.refuses(x, spec, named)) {
       x.reply.error(DiskEffect.DISK_FULL);
       return null;
+    }
+    addedBytes += DiskCheck.addedByCall(x, spec, named);
+    if (DiskCheck.exceedsRoom(x, addedBytes)) {
+      return scope.fail(DiskEffect.DISK_FULL);
     }
     hasWritten |= spec.isWrite();
     callsOnKeys++;

@@ -71,6 +71,9 @@ final class ScriptScope {
   /** Messages that the router must publish; null if there are none. */
   private @Nullable Publications deferred;
 
+  /** See {@link #fail}. */
+  private @Nullable String failure;
+
   /** Begins the scope; {@link #end} and {@link #failWatches} must follow. */
   ScriptScope(Execution x, long steps) {
     this.x = x;
@@ -210,6 +213,20 @@ final class ScriptScope {
   }
 
   /**
+   * Makes the whole scope fail with an error that says that nothing was executed. The caller must
+   * return the result as its refusal, which undoes the scope; the error then takes its place.
+   */
+  ScriptRefusal fail(String error) {
+    failure = error;
+    return ScriptRefusal.DENIED;
+  }
+
+  /** The error of {@link #fail}; null if there is none. */
+  @Nullable String failure() {
+    return failure;
+  }
+
+  /**
    * Commits the scope's changes, or undoes them and replaces the reply with a refusal. Returns
    * whether it committed.
    *
@@ -225,8 +242,12 @@ final class ScriptScope {
       }
       x.keyspace.journals().undo();
       x.events.rollBack(events);
-      x.result.discard();
-      x.reply.raw(refusal.reply());
+      if (failure == null) {
+        x.result.discard();
+        x.reply.raw(refusal.reply());
+      } else {
+        x.result.fail(failure);
+      }
       return false;
     }
     x.keyspace.journals().keep();

@@ -57,6 +57,11 @@ final class SlicedScript {
     }
     refusal =
         scope.endSlice(messageBytes > MESSAGE_BYTES_MAX ? ScriptRefusal.OVER_BUDGET : refusal);
+    String failure = scope.failure();
+    if (failure != null) {
+      x.result.fail(failure); // The router then aborts the transaction.
+      return;
+    }
     byte[] reply =
         refusal != null
             ? refusal.reply()

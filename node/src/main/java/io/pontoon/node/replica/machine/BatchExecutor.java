@@ -639,7 +639,7 @@ final class BatchExecutor {
         && !ScriptRequest.is(spec)) {
       execution.beginRefused(spec, now, seed);
       reply.error(outOfMemory(spec));
-    } else if (DiskCheck.refuses(execution, spec, execution.args(), false)) {
+    } else if (DiskCheck.refuses(execution, spec, execution.args())) {
       execution.beginRefused(spec, now, seed);
       reply.error(DiskEffect.DISK_FULL);
     } else if (!accounting.hasRoom(spec)) {

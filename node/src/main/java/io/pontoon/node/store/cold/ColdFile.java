@@ -10,6 +10,10 @@ import org.jspecify.annotations.NullMarked;
 final class ColdFile {
   final ColdFiles.File port;
   final int number;
+
+  /** How many files its owner had created before it. Unlike its number, this is never reused. */
+  final long serial;
+
   final long size;
   long writtenBytes = ColdFiles.MARGIN;
 
@@ -22,7 +26,7 @@ final class ColdFile {
   /** The bytes of the values whose stubs are in the index. */
   long liveBytes;
 
-  /** The number of stubs that have left the index, and that a snapshot has yet to write. */
+  /** The stubs that have left the index and that a snapshot has yet to write, plus its journals. */
   int heldStubs;
 
   boolean isSealed;
@@ -33,9 +37,10 @@ final class ColdFile {
   /** Its owner, and each reply that reads from it. */
   private int users = 1;
 
-  ColdFile(ColdFiles.File port, int number, long size) {
+  ColdFile(ColdFiles.File port, int number, long serial, long size) {
     this.port = port;
     this.number = number;
+    this.serial = serial;
     this.size = size;
     this.extents = new int[ColdPlaces.extentsOf(size)];
   }

@@ -60,6 +60,7 @@ public final class ColdValues {
   private @Nullable ReadAhead readAhead;
   private LongConsumer loadListener = _ -> {};
   private int cycle;
+  private long createdFiles;
   private long entries;
   private long stubs;
   private long coldBytes;
@@ -138,6 +139,10 @@ public final class ColdValues {
   /** Keeps a stub's file for a snapshot ({@code sign} 1), or releases it (-1). */
   public void hold(long stub, int sign) {
     fileOf(stub).heldStubs += sign;
+  }
+
+  long createdFiles() {
+    return createdFiles;
   }
 
   ColdFile fileOf(long stub) {
@@ -351,7 +356,7 @@ public final class ColdValues {
       number = files.size();
       files.add(null);
     }
-    ColdFile file = new ColdFile(port, number, size);
+    ColdFile file = new ColdFile(port, number, createdFiles++, size);
     files.set(number, file);
     places.add(file);
     return file;
@@ -365,7 +370,7 @@ public final class ColdValues {
   /**
    * Chooses the files whose garbage is collected. They are freed only when a whole walk has
    * rewritten their values, so a short disk has room for only a few at a time. It also tolerates
-   * less garbage.
+   * less garbage, and has no room for copies of the values in held files.
    */
   public void chooseSparseFiles() {
     boolean isDiskShort = !files.isEmpty() && tier.isDiskShort();
@@ -376,7 +381,10 @@ public final class ColdValues {
       }
       boolean hasValues = file.isSealed && file.liveBytes > 0;
       file.isCollected = hasValues && !isDiskShort && file.isSparse();
-      if (hasValues && isDiskShort && file.garbagePart() > SHORT_DISK_GARBAGE) {
+      if (hasValues
+          && isDiskShort
+          && file.heldStubs == 0
+          && file.garbagePart() > SHORT_DISK_GARBAGE) {
         candidates.add(file);
       }
     }
@@ -400,7 +408,7 @@ public final class ColdValues {
     return bytes;
   }
 
-  /** Deletes the files without stubs. Call it only at a safe point, with no undo journal open. */
+  /** Deletes the files that have no stubs and are not held. Call it only at a safe point. */
   public void deleteUnusedFiles() {
     for (int number = 0; number < files.size(); number++) {
       ColdFile file = files.get(number);

@@ -99,6 +99,57 @@ final class FullDiskTest extends TierScenario {
     audit();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis.call('copy',KEYS[1],KEYS[1]..KEYS[2])",
+        "redis.pcall('rename',KEYS[1],KEYS[3])",
+        "for i=1,30 do redis.call('setrange','{'..KEYS[1]..'}'..i,500000,'x') end",
+        "for i=1,30 do redis.call('set','{'..KEYS[1]..'}'..i,string.rep('x',500000)) end",
+        "for i=1,30000 do redis.call('exists',KEYS[1]) end redis.call('copy',KEYS[1],KEYS[3])"
+      })
+  void aScriptThatIsRefusedAfterAWriteIsUndone(String addition) {
+    startSmall();
+    String queue = key(1);
+    String kept = key(1);
+    check("SET " + kept + " 1", "+OK");
+    fillQueue(queue);
+
+    for (int groupOfOther : List.of(1, 2)) {
+      String keys = "3 " + queue + " " + kept + " " + key(groupOfOther);
+      String script = eval("redis.call('del',KEYS[2]) " + addition + " return 1", keys);
+      // A router commits a script over groups as one command, which must fit a record of the WAL.
+      String tooLarge = groupOfOther == 2 ? "|-ERR the command is larger .*" : "";
+      String reply = call(script);
+      assertTrue(reply.matches(MISCONF + " .*" + tooLarge), reply);
+      check("GET " + kept, "$1");
+      String block = call("MULTI; LPOP " + queue + "; " + script + "; EXEC");
+      assertTrue(block.matches("-(EXECABORT .*)?MISCONF .*" + tooLarge), block);
+      check("LLEN " + queue, ":" + jobs);
+      check("DBSIZE", ":3");
+    }
+    audit();
+  }
+
+  /** The script's undo journal needs the first copy of each value, but none of the later ones. */
+  @ParameterizedTest
+  @ValueSource(strings = {"i%count", "math.random(0,count-1)"})
+  void aScriptRewritesTheColdValuesManyTimes(String number) {
+    startSmall();
+    String queue = key(1);
+    String name = "{" + queue + "}";
+    int count = 1_500;
+    checkEach(0, count, i -> "HSET " + name + i + " v " + value(i), _ -> ":1");
+    fillQueue(queue);
+
+    String script =
+        "redis.call('lpop',KEYS[1]) local count=%d for i=1,8*count do local k=ARGV[1]..%s"
+            + " redis.call('hset',k,'n',i) redis.call('hdel',k,'n') end return 1";
+    check(eval(script.formatted(count, number), "1 " + queue + " " + name), ":1");
+    checkEach(0, count, i -> "HGET " + name + i + " v", i -> "$" + value(i));
+    world.watch().checkEqual();
+  }
+
   @Test
   void aTransactionThatWouldOutgrowTheDiskIsRefusedBeforeThatIsFull() {
     startSmall();

@@ -25,12 +25,15 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.fault.FaultSwitch;
 import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.lane.pool.Lanes;
+import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.server.directory.RunHistory.Mark;
 import io.pontoon.node.server.thread.StartupThreads;
 import io.pontoon.node.server.thread.WalThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,6 +60,8 @@ public final class Node implements AutoCloseable {
   /** Null without {@code tiering.dir}. */
   private final Disk coldDisk;
 
+  private final Path dataDirectory;
+  private final Path coldDirectory;
   private final NettyLoops loops;
   private final ScheduledExecutorService files;
   private final ScheduledExecutorService controller;
@@ -124,6 +129,8 @@ public final class Node implements AutoCloseable {
       throws IOException {
     this.disk = disk;
     this.coldDisk = coldDisk;
+    this.dataDirectory = config.get(NodeConfig.DATA_DIR);
+    this.coldDirectory = config.get(NodeConfig.TIERING_DIR);
     String name = "node" + config.get(NodeConfig.NODE_ID);
     loops = new NettyLoops(config.lanes(), name + "-lane");
     files = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, name + "-files"));
@@ -247,6 +254,25 @@ public final class Node implements AutoCloseable {
    */
   public void onFailure(Consumer<Exception> action) {
     core.onFailure(action);
+  }
+
+  /** The free space that this node needs on the volume of a directory. Any thread. */
+  public long reservedBytes(Path directory) {
+    if (isOnSameVolume(directory, dataDirectory)) {
+      return core.reservedBytes();
+    }
+    NodeTier tier = core.tier();
+    boolean hasColdFiles =
+        tier != null && coldDisk != null && isOnSameVolume(directory, coldDirectory);
+    return hasColdFiles ? tier.files().floorBytes() + tier.diskReserve(0) : 0;
+  }
+
+  private static boolean isOnSameVolume(Path one, Path other) {
+    try {
+      return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
+    } catch (IOException missing) {
+      return false; // A write there fails with its own error.
+    }
   }
 
   /** The port where peers and routers reach it. */

@@ -204,6 +204,11 @@ public final class NodeCore {
     return tier;
   }
 
+  /** The free space that other writers must leave on the data directory's disk. Any thread. */
+  long reservedBytes() {
+    return diskSpace.reservedBytes();
+  }
+
   private void registerGauges() {
     NodeMeters.gauges(metrics, lanes, wal);
     NodeMeters.gauges(metrics, nodeIdentity);

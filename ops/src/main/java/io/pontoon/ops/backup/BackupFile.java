@@ -90,6 +90,7 @@ public final class BackupFile {
   private final RdbTarget server;
   private Path tempDirectory;
   private long memoryBytes = MEMORY_BYTES_MAX;
+  private DiskReserve reserve = DiskReserve.NONE;
   private List<String> warnings = List.of();
 
   public BackupFile(Endpoint from, Path file) {
@@ -109,6 +110,12 @@ public final class BackupFile {
   public BackupFile spillingTo(Path temporary, long bytes) {
     tempDirectory = temporary;
     memoryBytes = Math.min(bytes, MEMORY_BYTES_MAX);
+    return this;
+  }
+
+  /** Makes the backup fail before it takes the space that a node on the same volume needs. */
+  public BackupFile leavingFree(DiskReserve ofNodes) {
+    reserve = ofNodes;
     return this;
   }
 
@@ -180,7 +187,7 @@ public final class BackupFile {
       SnapshotStore store = SnapshotStore.open(disk, NodeFiles.clusterId(clusterName));
       long keys =
           new DumpFile(file, clusterName, time, parts.size(), server)
-              .save(to -> write(name, parts, optionsOf(begun), store, to));
+              .save(to -> write(name, parts, optionsOf(begun), store, to), reserve);
       saved = true;
       return new Saved(keys, Files.size(file), parts.size(), begun.parts().get(2).number());
     } finally {
@@ -250,6 +257,7 @@ public final class BackupFile {
                 ScratchTier.run(
                     tempDirectory,
                     memoryBytes,
+                    reserve,
                     tier -> SnapshotExport.write(snapshot, part, to, tier));
           }
           store.deleteBefore(part.group(), Long.MAX_VALUE);
@@ -289,22 +297,23 @@ public final class BackupFile {
     return part;
   }
 
-  private static void fetch(
-      RespConnection cluster, String name, BackupPart part, SnapshotStore store)
+  private void fetch(RespConnection cluster, String name, BackupPart part, SnapshotStore store)
       throws IOException {
     String place = part.group() + "@" + part.node();
     Reply facts = piece(cluster, name, place, -1);
     long size = facts.parts().get(0).number();
     SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
-    try (SnapshotReceiver file = store.receive(id, facts.parts().get(1).number(), size)) {
-      while (!file.complete()) {
-        byte[] bytes = piece(cluster, name, place, file.position()).bytes();
+    reserve.check(directory, size);
+    try (SnapshotReceiver receiver = store.receive(id, facts.parts().get(1).number(), size)) {
+      while (!receiver.complete()) {
+        byte[] bytes = piece(cluster, name, place, receiver.position()).bytes();
         if (bytes.length == 0) {
           throw new TransferException("the snapshot of group " + part.group() + " ends too early");
         }
-        file.chunk(file.position(), bytes);
+        reserve.check(directory, bytes.length);
+        receiver.chunk(receiver.position(), bytes);
       }
-      file.publish();
+      receiver.publish();
     }
   }
 

@@ -4,6 +4,7 @@ import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.ops.client.ServerException;
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
 /**
  * A dump of a cluster's keys that is to be written. Until all of it is synced and was read again it
@@ -56,11 +58,16 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
    *     then
    */
   public long save(Keys keys) throws IOException {
+    return save(keys, DiskReserve.NONE);
+  }
+
+  /** As {@link #save(Keys)}, but it fails before it takes a node's reserve. */
+  long save(Keys keys, DiskReserve reserve) throws IOException {
     Path unfinished = unfinished(file);
     Thread onInterrupt = new Thread(() -> unfinished.toFile().delete());
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     try {
-      write(unfinished, keys);
+      write(unfinished, keys, reserve);
       long count = BackupSummary.read(unfinished).keys();
       Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
       try (FileChannel names = FileChannel.open(file.toAbsolutePath().getParent())) {
@@ -73,7 +80,9 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
     }
   }
 
-  /** As {@link #save}, for the keys of an encrypted archive: only the owner may read the file. */
+  /**
+   * As {@link #save(Keys)}, for the keys of an encrypted archive: only the owner may read the file.
+   */
   public long savePrivately(Keys keys) throws IOException {
     Files.deleteIfExists(unfinished(file));
     Files.createFile(
@@ -82,14 +91,14 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
     return save(keys);
   }
 
-  private void write(Path unfinished, Keys keys) throws IOException {
+  private void write(Path unfinished, Keys keys, DiskReserve reserve) throws IOException {
     try (FileChannel channel =
             FileChannel.open(
                 unfinished,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE);
-        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER)) {
+        OutputStream out = new BufferedOutputStream(checked(channel, reserve), BUFFER)) {
       RdbWriter to =
           new RdbWriter((bytes, offset, count) -> write(out, bytes, offset, count), server);
       to.about(BackupSummary.CLUSTER, cluster);
@@ -105,6 +114,17 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
     } catch (UncheckedIOException failed) {
       throw failed.getCause();
     }
+  }
+
+  private OutputStream checked(FileChannel channel, DiskReserve reserve) {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    return new FilterOutputStream(Channels.newOutputStream(channel)) {
+      @Override
+      public void write(byte[] bytes, int offset, int count) throws IOException {
+        reserve.check(directory, count);
+        out.write(bytes, offset, count);
+      }
+    };
   }
 
   private static void write(OutputStream to, byte[] bytes, int offset, int count) {

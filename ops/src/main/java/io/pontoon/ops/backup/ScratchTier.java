@@ -40,18 +40,24 @@ public final class ScratchTier extends NodeTier {
    */
   public static <T, E extends Exception> T run(Path directory, long memoryBytes, Work<T, E> work)
       throws IOException, E {
-    return run(Disk.unnamed(directory), memoryBytes, work);
+    return run(directory, memoryBytes, DiskReserve.NONE, work);
   }
 
-  static <T, E extends Exception> T run(Disk disk, long memoryBytes, Work<T, E> work)
+  static <T, E extends Exception> T run(
+      Path directory, long memoryBytes, DiskReserve reserve, Work<T, E> work)
       throws IOException, E {
+    return run(Disk.unnamed(directory), memoryBytes, reserve.bytesAt(directory), work);
+  }
+
+  static <T, E extends Exception> T run(
+      Disk disk, long memoryBytes, long reservedBytes, Work<T, E> work) throws IOException, E {
     TierLimits limits = TierLimits.of(memoryBytes, Long.MAX_VALUE);
     ColdDirectory files =
         ColdDirectory.open(
             disk,
             Runnable::run,
             Clock.system(),
-            FREE_BYTES_MIN,
+            Math.max(FREE_BYTES_MIN, reservedBytes),
             limits.unsyncedMax(),
             failure -> stop(ErrorText.of(failure).replaceFirst("; .*", "")));
     try {

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import ch.qos.logback.core.rolling.RolloverFailure;
 import io.pontoon.common.env.PrivateFiles;
+import io.pontoon.ops.backup.DiskReserve;
 import io.pontoon.router.audit.AuditLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,8 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,11 +23,22 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class AuditFiles implements AuditLog.Output {
+  /**
+   * What each file may take of a node's reserve, so that the commands with which an operator
+   * empties a full disk are recorded at once. Later records wait in memory.
+   */
+  static final int RESERVE_BYTES_MAX = 256 << 10;
+
   private final Path dir;
   private final long bytesMax;
+  private final DiskReserve reserve;
+
+  /** What each file has taken since the disk last had space beyond the reserve. */
+  private final Map<Path, Integer> takenBytes = new HashMap<>();
 
   /** Creates the directory and the files, so that a wrong path stops the start. */
-  AuditFiles(Path dir, long bytesMax) throws IOException {
+  AuditFiles(Path dir, long bytesMax, DiskReserve reserve) throws IOException {
+    this.reserve = reserve;
     this.dir = dir;
     this.bytesMax = bytesMax;
     append(true, "");
@@ -42,6 +56,13 @@ final class AuditFiles implements AuditLog.Output {
       PrivateFiles.createDirectory(dir);
     }
     Path file = dir.resolve(isChange ? "changes.log" : "access.log");
+    int taken =
+        reserve.isTouchedBy(dir, line.length())
+            ? takenBytes.getOrDefault(file, 0) + line.length()
+            : 0;
+    if (taken > RESERVE_BYTES_MAX) {
+      reserve.check(dir, line.length());
+    }
     if (Files.isRegularFile(file) && Files.size(file) + line.length() > bytesMax) {
       try {
         new LogRotation(file).rollover();
@@ -62,5 +83,6 @@ final class AuditFiles implements AuditLog.Output {
         throw full;
       }
     }
+    takenBytes.put(file, taken);
   }
 }

@@ -44,7 +44,8 @@ final class AuditWriter implements AutoCloseable {
     }
     Path dir = config.get(AuditConfig.DIR);
     try {
-      return new AuditWriter(new AuditFiles(dir, config.get(AuditConfig.FILE_SIZE)));
+      return new AuditWriter(
+          new AuditFiles(dir, config.get(AuditConfig.FILE_SIZE), NodeReserves.OF_PROCESS));
     } catch (IOException e) {
       throw StartupException.storage(
           "audit.dir: cannot write in " + dir + ": " + ErrorText.of(e), e);

@@ -127,6 +127,7 @@ public final class Components {
         door.close();
       }
       node.close();
+      NodeReserves.OF_PROCESS.remove(node);
       stopJmx.run();
       audit.close();
     }
@@ -282,6 +283,7 @@ public final class Components {
         new LoadingEndpoint(config, progress, loadingReaders(config, progress, ofMetrics))) {
       node = Node.start(config, tls, progress);
     }
+    NodeReserves.OF_PROCESS.add(node);
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
     try {
       Router door = door(config, tls, node);
@@ -297,6 +299,7 @@ public final class Components {
           startJmx(config.get(NodeConfig.METRICS_JMX), metricsOf(node, door)),
           audit);
     } catch (StartupException refused) {
+      NodeReserves.OF_PROCESS.remove(node);
       node.close();
       throw refused;
     }

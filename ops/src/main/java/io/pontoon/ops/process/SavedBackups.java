@@ -68,7 +68,10 @@ record SavedBackups(Path directory, String host, Router router, TlsLayer tls, At
               AccessControl.OWN_USER,
               router.access().ownPassword());
       Endpoint self = new Endpoint(new HostPort(host, router.port()), access);
-      BackupFile backup = new BackupFile(self, file).spillingTo(directory, MemoryFit.ofTool());
+      BackupFile backup =
+          new BackupFile(self, file)
+              .spillingTo(directory, MemoryFit.ofTool())
+              .leavingFree(NodeReserves.OF_PROCESS);
       String summary = file + ": " + backup.save();
       return () -> saved.accept(summary);
     } catch (IllegalStateException | ServerException refused) {

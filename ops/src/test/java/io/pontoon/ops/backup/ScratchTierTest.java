@@ -68,6 +68,14 @@ final class ScratchTierTest {
   }
 
   @Test
+  void noFileTakesTheReserveOfANode() {
+    DiskReserve all = at -> at.toFile().getTotalSpace();
+    assertThrows(
+        IOException.class,
+        () -> ScratchTier.run(directory, MEMORY, all, tier -> hold(2 * MEMORY, tier)));
+  }
+
+  @Test
   void anUnusableDirectoryMattersOnlyWhenMemoryIsFull() throws IOException {
     Path missing = directory.resolve("missing");
     ScratchTier.run(missing, MEMORY, tier -> hold(MEMORY * 3 / 4, tier));
@@ -92,7 +100,8 @@ final class ScratchTierTest {
           return hold(5 * MEMORY, tier);
         };
 
-    IOException full = assertThrows(IOException.class, () -> ScratchTier.run(disk, MEMORY, work));
+    IOException full =
+        assertThrows(IOException.class, () -> ScratchTier.run(disk, MEMORY, 0, work));
 
     assertTrue(full.getMessage().contains("it is full"), full::getMessage);
     assertEquals(0, disk.list().size());
@@ -105,7 +114,8 @@ final class ScratchTierTest {
 
     IOException failed =
         assertThrows(
-            IOException.class, () -> ScratchTier.run(disk, MEMORY, tier -> hold(5 * MEMORY, tier)));
+            IOException.class,
+            () -> ScratchTier.run(disk, MEMORY, 0, tier -> hold(5 * MEMORY, tier)));
 
     assertTrue(failed.getMessage().endsWith("with --temp-dir"), failed::getMessage);
   }

@@ -8,6 +8,7 @@ import io.pontoon.common.config.AuditConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
+import io.pontoon.ops.backup.DiskReserve;
 import io.pontoon.router.audit.Actor;
 import io.pontoon.router.audit.AuditLog;
 import io.pontoon.router.audit.AuditRecord;
@@ -31,7 +32,7 @@ class AuditWriterTest {
 
   @Test
   void noNumberOfLoginsFillsTheDiskOrDisplacesAChange() throws IOException {
-    AuditFiles files = new AuditFiles(dir, 1000);
+    AuditFiles files = new AuditFiles(dir, 1000, DiskReserve.NONE);
     files.append(true, "FLUSHALL\n");
     for (int i = 0; i < 200; i++) {
       files.append(false, "x".repeat(99) + "\n");
@@ -43,9 +44,27 @@ class AuditWriterTest {
   }
 
   @Test
+  void eachFileTakesOnlyALittleOfTheReserve() throws IOException {
+    long[] reserved = {Long.MAX_VALUE};
+    AuditFiles files = new AuditFiles(dir, 1 << 30, _ -> reserved[0]);
+    String line = "x".repeat(1023) + "\n";
+    for (int i = 0; i < AuditFiles.RESERVE_BYTES_MAX / line.length(); i++) {
+      files.append(false, line);
+    }
+    assertThrows(IOException.class, () -> files.append(false, line));
+    assertEquals(AuditFiles.RESERVE_BYTES_MAX, Files.size(dir.resolve("access.log")));
+    files.append(true, "FLUSHALL\n");
+
+    reserved[0] = 1;
+    files.append(false, line);
+    reserved[0] = Long.MAX_VALUE;
+    files.append(false, line);
+  }
+
+  @Test
   void aMissingDirectoryIsCreatedForItsOwnerOnly() throws IOException {
     Path audit = dir.resolve("audit");
-    AuditFiles files = new AuditFiles(audit, 1000);
+    AuditFiles files = new AuditFiles(audit, 1000, DiskReserve.NONE);
     assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(audit)));
 
     Files.move(audit, dir.resolve("archived"));
@@ -56,7 +75,7 @@ class AuditWriterTest {
   @Test
   void anExistingDirectoryKeepsItsMode() throws IOException {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-x---"));
-    new AuditFiles(dir, 1000).append(true, "FLUSHALL\n");
+    new AuditFiles(dir, 1000, DiskReserve.NONE).append(true, "FLUSHALL\n");
     assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(dir)));
   }
 

@@ -60,6 +60,7 @@ public final class DiskSpace {
    * bytes are.
    *
    * @param spare the bytes beyond the reserve
+   * @param reserved the part of the reserve that is not allocated yet
    * @param dataBytes how much of them the log of new data may take
    * @param open the limit that needs no new segment
    * @param writable the limit of a log that takes all free space
@@ -67,6 +68,7 @@ public final class DiskSpace {
   private record Limits(
       long free,
       long spare,
+      long reserved,
       long room,
       long dataBytes,
       long data,
@@ -111,6 +113,7 @@ public final class DiskSpace {
       new Limits(
           UNBOUNDED,
           UNBOUNDED,
+          0,
           Long.MAX_VALUE,
           UNBOUNDED,
           UNBOUNDED,
@@ -184,6 +187,7 @@ public final class DiskSpace {
         new Limits(
             free,
             spare,
+            Math.max(0, free - own),
             isTiered ? Math.max(1, spare) : Long.MAX_VALUE,
             dataBytes,
             isShort ? Long.MIN_VALUE : taken + dataBytes,
@@ -241,6 +245,11 @@ public final class DiskSpace {
   /** Disk space reserved for snapshots. For the measuring thread. */
   public long reserve() {
     return snapshotReserve;
+  }
+
+  /** The free space that the process's other writers must leave on this disk. */
+  public long reservedBytes() {
+    return limits.reserved;
   }
 
   /** Whether writes that add data are refused. */

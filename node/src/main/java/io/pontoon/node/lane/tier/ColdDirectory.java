@@ -165,6 +165,11 @@ public final class ColdDirectory implements ColdFiles, AutoCloseable {
     return Math.min(free, Long.MAX_VALUE / 2) - floorBytes;
   }
 
+  /** The disk space that cold values leave free. */
+  public long floorBytes() {
+    return floorBytes;
+  }
+
   /** False if the other directory is certainly on another file system. */
   public boolean mayShare(Disk other) {
     return disk.totalBytes() == other.totalBytes();

@@ -26,11 +26,12 @@ public final class PeerPauses {
    *
    * @param lane any number that distinguishes the sender's lanes
    * @param millis how long it may be silent; 0 when the pause is over
+   * @param waitsForDisk whether the lane stays silent until its disk has space for cold values
    */
-  public record Pause(long lane, int millis) {
+  public record Pause(long lane, int millis, boolean waitsForDisk) {
     /** The pause for executing a command of this size. */
     public static Pause of(long lane, long bytes) {
-      return new Pause(lane, (int) Math.min(MILLIS_MAX, bytes / BYTES_A_MILLI));
+      return new Pause(lane, (int) Math.min(MILLIS_MAX, bytes / BYTES_A_MILLI), false);
     }
   }
 

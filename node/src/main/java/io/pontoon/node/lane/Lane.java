@@ -374,6 +374,19 @@ public final class Lane implements ReplicaHost {
     }
   }
 
+  /** The lane reads nothing while it waits, so all that others must know is sent now. */
+  @Override
+  public void beginsWait() {
+    pause.waitForDisk(true);
+    laneTicker.handover().abdicateAll();
+    peers.flush();
+  }
+
+  @Override
+  public void endsWait() {
+    pause.waitForDisk(false);
+  }
+
   @Override
   public boolean inSearchTurn(Replica replica, int bytes, Consumer<Slice> step) {
     return search.add(replica, bytes, step);

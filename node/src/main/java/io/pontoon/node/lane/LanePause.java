@@ -68,8 +68,19 @@ final class LanePause {
     return true;
   }
 
+  /**
+   * Says that the lane begins or ends a wait for disk space. That may last long, so it ends an
+   * announced pause, for which peers would delay their elections.
+   */
+  void waitForDisk(boolean begins) {
+    send(new PeerPauses.Pause(group, 0, begins));
+  }
+
   private void announce(long bytes) {
-    PeerPauses.Pause pause = PeerPauses.Pause.of(group, bytes);
+    send(PeerPauses.Pause.of(group, bytes));
+  }
+
+  private void send(PeerPauses.Pause pause) {
     parts.links().sendAll(() -> Frame.of(parts.allocator(), Frame.PAUSE, pause));
     parts.leaderBroadcast().tell(router -> Frame.of(router.alloc(), Frame.PAUSE, pause));
   }

@@ -4,10 +4,13 @@ import io.pontoon.common.probe.GrowingWait;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.Fitness;
 import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.Replica;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -119,6 +122,40 @@ final class LeaderHandover {
     replicas.activate(replica);
   }
 
+  /**
+   * Hands over all leaderships, because the lane is about to wait for disk space. It cannot bring a
+   * follower up to date any more, so it chooses the one with the longest log.
+   */
+  void abdicateAll() {
+    for (int i = 0; i < replicas.size(); i++) {
+      Replica replica = replicas.at(i);
+      if (replica.isClosed() || replica.raftStatus().role() != Ready.Role.LEADER) {
+        continue;
+      }
+      Optional<Status.Follower> heir =
+          replica.raftStatus().followers().stream()
+              .filter(each -> each.votes() && isHeard(replica, each))
+              .max(
+                  Comparator.comparingLong(Status.Follower::match)
+                      .thenComparing(each -> !isFull(replica, each)));
+      if (heir.isPresent()) {
+        log.warn(
+            "group {}: handing leadership to node {}, because this lane waits for disk space",
+            replica.group(),
+            replica.info().nodeOf(heir.get().replica()));
+        replica.abdicate(heir.get().replica());
+      }
+    }
+  }
+
+  private boolean isHeard(Replica replica, Status.Follower follower) {
+    return parts.heartbeat().view().isHeard(replica.info().nodeOf(follower.replica()));
+  }
+
+  private boolean isFull(Replica replica, Status.Follower follower) {
+    return parts.fitness().of(replica.info().nodeOf(follower.replica())).has(Fitness.DISK_FULL);
+  }
+
   private Fitness inGroup(Fitness ofNode, Replica replica) {
     return parts.fitness().inGroup(ofNode, self, replica.info());
   }
@@ -221,10 +258,8 @@ final class LeaderHandover {
   private boolean othersCanCommit(Replica replica) {
     int able = 0;
     for (Status.Follower follower : replica.raftStatus().followers()) {
-      int node = replica.info().nodeOf(follower.replica());
-      boolean isThere = follower.answering() && parts.heartbeat().view().isHeard(node);
-      able +=
-          follower.votes() && isThere && !parts.fitness().of(node).has(Fitness.DISK_FULL) ? 1 : 0;
+      boolean isThere = follower.answering() && isHeard(replica, follower);
+      able += follower.votes() && isThere && !isFull(replica, follower) ? 1 : 0;
     }
     return able * 2 > replica.config().voterCount();
   }

@@ -271,9 +271,14 @@ final class LeaderRole {
   void nameSuccessor() {
     int voter = progressTracker.voterAt(log.last());
     if (voter != HardState.NOBODY) {
-      heartbeatRounds.forfeitLease();
-      outbox.send(new Message.TimeoutNow(config.self(), voter, raftState.term));
+      outbox.send(abdicate(voter));
     }
+  }
+
+  /** Forfeits the lease, which must precede the returned TimeoutNow. */
+  Message abdicate(int voter) {
+    heartbeatRounds.forfeitLease();
+    return new Message.TimeoutNow(config.self(), voter, raftState.term);
   }
 
   private boolean confirmRounds() {

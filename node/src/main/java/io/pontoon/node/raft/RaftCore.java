@@ -278,6 +278,15 @@ public final class RaftCore {
     }
   }
 
+  /**
+   * Gives up the lease, and returns the message that makes a voter campaign. It is for a leader
+   * that is about to fall silent, and so cannot take another {@link Ready}.
+   */
+  public Message abdicate(int to) {
+    assert raftState.isLeader();
+    return leaderRole.abdicate(to);
+  }
+
   private void transferLeadership(int to) {
     if (raftState.isLeader()) {
       wake();

@@ -17,6 +17,7 @@ import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.transaction.Inquiry;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
  * What the lane does for its replicas. Called on the lane's thread, during {@link Replica#doWork}
  * and the {@code on…} calls.
  */
-public interface ReplicaHost {
+public interface ReplicaHost extends ColdTier.Waiter {
   /** Sends to another replica of the group; may be lost. */
   void send(Replica replica, Message message);
 
@@ -218,6 +219,16 @@ public interface ReplicaHost {
    */
   default void pause(int group, long bytes) {
     // nobody waits for it
+  }
+
+  @Override
+  default void beginsWait() {
+    // Only a lane has peers to tell.
+  }
+
+  @Override
+  default void endsWait() {
+    // Only a lane has peers to tell.
   }
 
   /** Whether a node of the replica's group has announced such a pause. */

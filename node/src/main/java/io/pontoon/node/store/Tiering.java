@@ -47,8 +47,8 @@ public final class Tiering {
   private long reportedMappedBytes;
   private long otherBytes;
 
-  /** Whether a lane ticks this keyspace, which it does not while a snapshot is loaded into it. */
-  private boolean isOnLane;
+  /** Null until a lane runs this keyspace, which it does not while a snapshot is loaded into it. */
+  private ColdTier.@Nullable Waiter waiter;
 
   Tiering(Keyspace keyspace, ColdTier tier) {
     this.keyspace = keyspace;
@@ -72,6 +72,11 @@ public final class Tiering {
     return prefetch;
   }
 
+  /** Lets a lane wait for disk space in the middle of a write. */
+  public void runOn(ColdTier.Waiter lane) {
+    waiter = lane;
+  }
+
   /** What this keyspace has last reported. */
   public TierUsage usage() {
     return reported;
@@ -87,16 +92,16 @@ public final class Tiering {
     if (residentBytes + bytes <= tier.allowance()) {
       return null;
     }
-    tier.awaitRoom(arena.usedBytes() - reportedCellBytes + residentBytes + bytes, bytes, isOnLane);
+    tier.awaitRoom(arena.usedBytes() - reportedCellBytes + residentBytes + bytes, bytes, waiter);
     return values.createOverflow(bytes);
   }
 
   private void awaitRoomForCell(long bytes) {
-    tier.awaitRoom(arena.usedBytes() - reportedCellBytes + bytes, bytes, isOnLane);
+    tier.awaitRoom(arena.usedBytes() - reportedCellBytes + bytes, bytes, waiter);
   }
 
   private ColdFiles.@Nullable File createOverflow(long bytes) {
-    tier.awaitRoom(arena.usedBytes() - reportedCellBytes, bytes, isOnLane);
+    tier.awaitRoom(arena.usedBytes() - reportedCellBytes, bytes, waiter);
     return values.createOverflow(bytes);
   }
 
@@ -108,7 +113,7 @@ public final class Tiering {
     }
     report();
     if (added > 0) {
-      tier.awaitRoom(0, 0, isOnLane);
+      tier.awaitRoom(0, 0, waiter);
     }
     long owed = tier.owedBytes(Math.max(0, added));
     if (owed > 0 && values.movableBytes() > 0) {
@@ -153,7 +158,6 @@ public final class Tiering {
    * @param other the memory of the keyspace's replica outside the keyspace, such as search indexes
    */
   public void tick(long other) {
-    isOnLane = true;
     otherBytes = other;
     values.nextCycle();
     mapped.tick();

@@ -170,6 +170,12 @@ public final class ControlClient {
     }
   }
 
+  /** A lane of the node has said that it falls silent until its disk has space. */
+  void onWaitForDisk(int node) {
+    statusCollector.onWaitForDisk(node);
+    totalsCollector.onWaitForDisk(node);
+  }
+
   /**
    * Handles a node's reply to one of these requests.
    *

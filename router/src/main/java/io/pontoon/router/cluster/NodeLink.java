@@ -284,8 +284,7 @@ final class NodeLink implements PeerHandler {
     switch (kind) {
       case Frame.REPLY -> onReplies(body);
       case Frame.REPLY_PIECE -> clusterClient.transfers().onReplyPiece(node, body);
-      case Frame.PAUSE ->
-          clusterClient.transfers().onPause(node, Frame.message(PeerPauses.Pause.class, body));
+      case Frame.PAUSE -> onPause(Frame.message(PeerPauses.Pause.class, body));
       case Frame.LEADER_INFO -> {
         reportsLeaders = true;
         LeaderInfo.Groups groups = Frame.message(LeaderInfo.Groups.class, body);
@@ -295,6 +294,13 @@ final class NodeLink implements PeerHandler {
       case Frame.NODES_DOWN -> clusterClient.nodes().onDown(Frame.message(NodesDown.class, body));
       case Frame.MAP, Frame.MAP_PATCH -> onMap(kind, body);
       default -> clusterClient.admin().onFrame(node, kind, body);
+    }
+  }
+
+  private void onPause(PeerPauses.Pause pause) {
+    clusterClient.transfers().onPause(node, pause);
+    if (pause.waitsForDisk()) {
+      clusterClient.admin().onWaitForDisk(node);
     }
   }
 

@@ -27,6 +27,10 @@ final class StatusCollector {
 
   private final long patienceNanos;
   private final boolean totals;
+
+  /** The nodes that have said that they wait for disk space, and have not answered since. */
+  private final Set<Integer> waitingForDisk = new HashSet<>();
+
   private Round round;
   private Set<Integer> silentBefore = new HashSet<>();
 
@@ -109,6 +113,7 @@ final class StatusCollector {
 
   void onPart(int node, NodeStatus.Part part) {
     silentBefore.remove(node);
+    waitingForDisk.remove(node);
     if (round == null || part.request() != round.id || round.silent.containsKey(node)) {
       return; // from an earlier round
     }
@@ -117,6 +122,10 @@ final class StatusCollector {
       round.answers.put(node, round.parts.remove(node));
       endIfComplete();
     }
+  }
+
+  void onWaitForDisk(int node) {
+    waitingForDisk.add(node);
   }
 
   void onDown(int node) {
@@ -159,6 +168,9 @@ final class StatusCollector {
     for (NodeInfo node : ended.map.nodes()) {
       NodeStatus status = ended.answers.get(node.id());
       String silence = status != null ? "" : ended.silent.getOrDefault(node.id(), NO_ANSWER);
+      if (status == null && waitingForDisk.contains(node.id())) {
+        silence = ClusterStatus.WAITS_FOR_DISK;
+      }
       boolean connected = status != null || !ended.silent.containsKey(node.id());
       answers.add(new ClusterStatus.Answer(node, status, silence, connected));
     }

@@ -78,9 +78,18 @@ final class AvailabilityChecks {
               .formatted(Phrases.list(foreign))
           + " that has lost its data rejoins when it is wiped and has the others in cluster.seeds";
     }
+    List<String> waiting = facts.nodesWaitingForDisk();
+    if (!waiting.isEmpty() && waiting.containsAll(silent)) {
+      return freeSpaceOn(waiting);
+    }
     return silent.isEmpty()
         ? "check the nodes' network, and wait for the election"
         : "restart or reconnect " + Phrases.list(silent);
+  }
+
+  /** The remedy for nodes that wait for disk space. They could not start again without it. */
+  static String freeSpaceOn(List<String> waiting) {
+    return "free disk space on " + Phrases.list(waiting);
   }
 
   private void checkZones(Findings findings) {

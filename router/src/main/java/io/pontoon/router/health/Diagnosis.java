@@ -13,11 +13,21 @@ public final class Diagnosis {
     Findings findings = new Findings();
     String serving = "";
     int spare = 0;
+    List<String> waiting = facts.nodesWaitingForDisk();
+    findings.add(
+        Problem.DISK_FULL,
+        Severity.CRITICAL,
+        waiting,
+        "memory and disk of {} are both full, so its replicas wait; free space there, or enlarge"
+            + " the disk");
     if (facts.nodes().findAny().isEmpty()) {
       findings.add(
           Problem.CLUSTER_DOWN,
           Severity.OUTAGE,
-          "this router cannot reach any node; start or reconnect the nodes");
+          "this router cannot reach any node; "
+              + (waiting.isEmpty()
+                  ? "start or reconnect the nodes"
+                  : AvailabilityChecks.freeSpaceOn(waiting)));
     } else {
       AvailabilityChecks availability = new AvailabilityChecks(facts);
       availability.check(findings);

@@ -85,4 +85,12 @@ public record HealthFacts(
         .mapToLong(node -> node.vitals().lastBackup())
         .reduce(own.lastBackup(), Math::max);
   }
+
+  /** The names of the nodes that are silent because a lane waits for disk space. */
+  List<String> nodesWaitingForDisk() {
+    return cluster.nodes().stream()
+        .filter(answer -> answer.silence().equals(ClusterStatus.WAITS_FOR_DISK))
+        .map(answer -> nodeName(answer.node().id()))
+        .toList();
+  }
 }

@@ -45,6 +45,11 @@ final class SimClock implements Clock {
     return afterRead(Math.floorDiv(wallNanos + elapsed(), 1_000_000));
   }
 
+  @Override
+  public boolean pause(long nanos) {
+    return world.pause(trueNanos(nanos));
+  }
+
   private long afterRead(long reading) {
     world.clockRead();
     return reading;

@@ -64,6 +64,8 @@ public final class SimWorld {
   /** The thread that stands still in the middle of its work; null when none does. */
   private SimThread stalled;
 
+  private boolean allowsPauses;
+
   /** The end of the innermost {@link #until}. */
   private long horizon;
 
@@ -375,6 +377,28 @@ public final class SimWorld {
       spend(nanos); // stalls cannot nest: this thread's work ends now, and it is idle afterwards
       return;
     }
+    stall(thread, nanos);
+  }
+
+  /**
+   * Lets one thread at a time block in {@code Clock.pause} from now on. Otherwise a lane that would
+   * wait for disk space stops its node, so that no world misses an exhausted reserve.
+   */
+  public void allowPauses() {
+    allowsPauses = true;
+  }
+
+  /** Stalls the current thread; false if it cannot, as at the end of the present {@link #until}. */
+  boolean pause(long nanos) {
+    SimThread thread = current;
+    if (!allowsPauses || thread == null || stalled != null || now() >= horizon) {
+      return false;
+    }
+    stall(thread, nanos);
+    return true;
+  }
+
+  private void stall(SimThread thread, long nanos) {
     say(() -> thread + " stalls for " + nanos / 1_000 + " us");
     long before = now();
     long outer = horizon;

@@ -4,6 +4,7 @@ import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.probe.LinkView;
 import io.pontoon.common.probe.Reach;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.tier.NodeTier;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -125,7 +126,9 @@ public final class NodeFitness {
   }
 
   public Fitness own() {
-    int troubles = (disk.takesCommands(0, 0) ? 0 : Fitness.DISK_FULL) | memoryTroubles();
+    NodeTier tier = memory.tier();
+    boolean isFull = !disk.takesCommands(0, 0) || (tier != null && tier.hasWaiters());
+    int troubles = (isFull ? Fitness.DISK_FULL : 0) | memoryTroubles();
     troubles |= isCold ? Fitness.COLD : 0;
     for (int ofLane : indexing.values()) {
       troubles |= ofLane;

@@ -3,7 +3,9 @@ package io.pontoon.node.lane.tier;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.TierUsage;
 import io.pontoon.node.store.memory.ColdReadError;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,7 @@ public class NodeTier implements ColdTier {
   /** The bytes of the hot values that sweeps have seen lately, by idleness level. */
   private final long[] sample = new long[LEVELS];
 
+  private final AtomicInteger waiters = new AtomicInteger();
   private long sampledBytes;
   private volatile TierUsage usage = TierUsage.NONE;
   private volatile boolean isStarting;
@@ -131,8 +134,8 @@ public class NodeTier implements ColdTier {
   }
 
   @Override
-  public void awaitRoom(long unreportedBytes, long fileBytes, boolean mayWait) {
-    if (!(mayWait || isStarting) || hasRoom(unreportedBytes, fileBytes)) {
+  public void awaitRoom(long unreportedBytes, long fileBytes, @Nullable Waiter waiter) {
+    if ((waiter == null && !isStarting) || hasRoom(unreportedBytes, fileBytes)) {
       return;
     }
     files.reclaim();
@@ -143,16 +146,25 @@ public class NodeTier implements ColdTier {
     NoRoomException full =
         new NoRoomException(
             files.describe(), Math.max(1, Math.max(excess, fileBytes) - files.roomBytes()));
-    if (isStarting) {
+    if (isStarting || waiter == null) {
       throw new ColdReadError(full);
     }
-    log.error("a lane waits, and other nodes take over its groups: {}", full.getMessage());
+    log.error("a lane waits, and hands its groups to other nodes: {}", full.getMessage());
+    waiters.incrementAndGet();
+    waiter.beginsWait();
     while (!hasRoom(unreportedBytes, fileBytes)) {
       if (isStopping || !files.pause()) {
         throw files.stop(full);
       }
     }
+    waiters.decrementAndGet();
+    waiter.endsWait();
     log.info("the lane goes on: {} has space again", files.describe());
+  }
+
+  /** Whether some lane waits in {@link #awaitRoom}. */
+  public boolean hasWaiters() {
+    return waiters.get() > 0;
   }
 
   /** Disk space would not help if hardly anything can go cold. */

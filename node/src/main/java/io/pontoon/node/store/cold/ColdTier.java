@@ -3,6 +3,7 @@ package io.pontoon.node.store.cold;
 import io.pontoon.node.store.memory.ColdFiles;
 import io.pontoon.node.store.memory.ColdReadError;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store's port to what all keyspaces of a process share: the memory budget and the scratch
@@ -12,6 +13,14 @@ import org.jspecify.annotations.NullMarked;
 public interface ColdTier {
   /** The number of idleness levels. Level 0 is for values that were just used. */
   int LEVELS = 64;
+
+  /** The owner of a thread that waits in {@link #awaitRoom}, which calls it on that thread. */
+  interface Waiter {
+    /** Called before the first pause. */
+    void beginsWait();
+
+    void endsWait();
+  }
 
   ColdFiles files();
 
@@ -49,10 +58,10 @@ public interface ColdTier {
    *
    * @param unreportedBytes the keyspace's growth since its last {@link #report}
    * @param fileBytes the disk space that it needs next
-   * @param mayWait false if its thread has other duties, and its owner bounds its growth
+   * @param waiter null if its thread has other duties, and its owner bounds its growth
    * @throws ColdReadError if the process must stop instead
    */
-  default void awaitRoom(long unreportedBytes, long fileBytes, boolean mayWait) {}
+  default void awaitRoom(long unreportedBytes, long fileBytes, @Nullable Waiter waiter) {}
 
   /** Whether the disk has only its reserve left, so that garbage must be collected sparingly. */
   default boolean isDiskShort() {

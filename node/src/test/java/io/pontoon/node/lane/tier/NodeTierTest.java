@@ -1,6 +1,7 @@
 package io.pontoon.node.lane.tier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import io.pontoon.common.env.DiskFile;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Store;
+import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.TierUsage;
 import io.pontoon.node.store.memory.ColdFiles;
 import io.pontoon.node.store.memory.ColdReadError;
@@ -33,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A tier whose memory and disk are both full, and the files that it may delete. */
 @NullMarked
-class NodeTierTest implements Clock {
+class NodeTierTest implements Clock, ColdTier.Waiter {
   private static final long MEMORY = 1 << 20;
   private static final int KEYS = 2_000;
   private static final String VALUE = "v".repeat(4_000);
@@ -46,6 +48,7 @@ class NodeTierTest implements Clock {
   private Runnable duringPause = () -> {};
   private long now;
   private int pauses;
+  private int waits;
 
   NodeTierTest() throws IOException {
     store.keyspace.useTier(tier);
@@ -75,13 +78,25 @@ class NodeTierTest implements Clock {
     return true;
   }
 
+  @Override
+  public void beginsWait() {
+    assertTrue(tier.hasWaiters());
+    waits++;
+  }
+
+  @Override
+  public void endsWait() {
+    assertFalse(tier.hasWaiters());
+    waits--;
+  }
+
   @AfterEach
   void close() {
     store.close();
   }
 
   private void runOnLane() {
-    Objects.requireNonNull(store.keyspace.tiering()).tick(0);
+    Objects.requireNonNull(store.keyspace.tiering()).runOn(this);
   }
 
   private void write(boolean isOneCommand) {
@@ -101,12 +116,14 @@ class NodeTierTest implements Clock {
     disk.limit(0);
     duringPause =
         () -> {
+          assertEquals(1, waits);
           assertTrue(store.keyspace.size() * VALUE.length() < 1.3 * MEMORY);
           disk.limit(pauses < 30 ? 0 : Long.MAX_VALUE);
         };
     write(isOneCommand);
 
     assertTrue(pauses >= 30, pauses + " pauses");
+    assertEquals(0, waits);
     assertEquals(KEYS, store.keyspace.size());
     assertEquals(List.of(), failures);
   }

@@ -119,7 +119,7 @@ final class FullDiskTest extends TierScenario {
       String keys = "3 " + queue + " " + kept + " " + key(groupOfOther);
       String script = eval("redis.call('del',KEYS[2]) " + addition + " return 1", keys);
       // A router commits a script over groups as one command, which must fit a record of the WAL.
-      String tooLarge = groupOfOther == 2 ? "|-ERR the command is larger .*" : "";
+      String tooLarge = groupOfOther == 2 ? "|-.* the command is larger .*" : "";
       String reply = call(script);
       assertTrue(reply.matches(MISCONF + " .*" + tooLarge), reply);
       check("GET " + kept, "$1");

@@ -170,7 +170,7 @@ final class WalMaintenance {
     if (last == null && diskSpace.logBound() < logBytesMax) {
       sayThatLogIsBound(free);
     }
-    wal.leaveFree(diskSpace.reserve());
+    wal.leaveFree(diskSpace.leftByLog());
     wal.keepSpare(diskSpace.logBound() / SPARE_PART);
     if (diskSpace.state() != told || diskSpace.isShort() && now - toldAt > TOLD_NANOS) {
       told = diskSpace.state();

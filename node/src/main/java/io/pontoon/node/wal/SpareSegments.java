@@ -111,8 +111,10 @@ final class SpareSegments {
     settleFreed();
     long free = disk.freeBytes();
     if (free < leftFree) {
-      if (free + readyBytes() - segmentBytes >= leftFree) {
-        dropOne(); // else it would not help, and somebody else might take the space
+      // If that would not be enough, the space is kept, because another program might take it.
+      boolean helps = free + readyBytes() - segmentBytes >= leftFree;
+      for (; helps && free < leftFree; free += segmentBytes) {
+        dropOne();
       }
     } else if (hasSurplus()) {
       dropOne();

@@ -127,6 +127,7 @@ public final class DiskSpace {
   private long logBytesMax;
   private long logBound;
   private long snapshotReserve;
+  private long leftByLog;
   private long shortSince;
   private long dataWhenShort;
   private long completedBefore;
@@ -166,6 +167,11 @@ public final class DiskSpace {
     long next = found.snapshots.addedBytes() + found.snapshots.largestBytes() - found.log;
     snapshotReserve = Math.max(needed, next) + needed / 8 + SNAPSHOT_EXTRA_BYTES;
     long own = free + found.prepared - snapshotReserve - logReserve - found.cold.reserve;
+    // Cold files cannot use the WAL's prepared segments, and they leave one segment free.
+    long forCold = found.cold.reserve == 0 ? 0 : found.cold.reserve + segmentBytes;
+    leftByLog =
+        Math.clamp(
+            free + found.prepared - segmentBytes, snapshotReserve, snapshotReserve + forCold);
     logBound = Math.clamp((found.log + own) / 2, 0, logBytesMax);
     long spare = Math.min(own, found.cold.spare);
     // Hysteresis: once short, the disk counts as short until a whole segment more is free.
@@ -247,6 +253,11 @@ public final class DiskSpace {
     return snapshotReserve;
   }
 
+  /** The free space for which the WAL gives up its prepared segments. For the measuring thread. */
+  public long leftByLog() {
+    return leftByLog;
+  }
+
   /** The free space that the process's other writers must leave on this disk. */
   public long reservedBytes() {
     return limits.reserved;
@@ -294,7 +305,13 @@ public final class DiskSpace {
     Limits now = limits;
     long limit =
         Math.min(now.writable - votingBytes, Math.max(now.open, now.writable - claimed.get()));
-    return bytes == 0 || submitted + bytes <= limit;
+    // A record is not split, so one that does not fit the open segment leaves its rest unused.
+    // Those that have come since the measurement may thus have taken twice their size.
+    long start =
+        submitted + bytes <= now.open
+            ? submitted
+            : now.open + 2 * Math.max(0, submitted - now.open);
+    return bytes == 0 || start + bytes <= limit;
   }
 
   /**

@@ -92,6 +92,25 @@ class DiskSpaceTest {
   }
 
   @Test
+  void aDeletionMustFitOneSegment() {
+    room.measured(found(2 * MIB, 60 * MIB, 32 * MIB), 0, 0);
+    assertTrue(room.takesDeletions(3 * MIB, 0));
+    assertFalse(room.takesDeletions(3 * MIB, 2 * MIB), "half of it would be in the open segment");
+    assertTrue(room.takesDeletions(MIB, 7 * MIB / 2));
+    assertFalse(room.takesDeletions(MIB / 2, SEGMENT + MIB), "the last may have left a gap");
+  }
+
+  @Test
+  void preparedSegmentsGiveWayToTheReserveForColdFiles() {
+    SnapshotSpace one = SnapshotSpace.of(32 * MIB, 32 * MIB);
+    Cold cold = new Cold(32 * MIB, 1024 * MIB);
+    room.measured(new Found(40 * MIB, 16 * SEGMENT, 0, false, SEGMENT, one, cold), 0, 0);
+    assertEquals(room.reserve() + 32 * MIB + SEGMENT, room.leftByLog());
+    room.measured(new Found(40 * MIB, 3 * SEGMENT, 0, false, SEGMENT, one, cold), 0, 0);
+    assertEquals(40 * MIB + 2 * SEGMENT, room.leftByLog(), "all but the last segment");
+  }
+
+  @Test
   void aSnapshotUnderWayKeepsItsSpace() {
     room.measured(found(40 * MIB, 60 * MIB, 32 * MIB), 0, 0);
     DiskSpace.Claim claim = room.claim(32 * MIB);

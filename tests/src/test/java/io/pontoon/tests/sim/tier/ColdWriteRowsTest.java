@@ -84,6 +84,8 @@ final class ColdWriteRowsTest extends Scenario {
   private String keyOfOtherGroup = "";
   private int values;
   private boolean isDiskFull;
+
+  /** Includes the WAL's prepared segments, as the node's own measurement does. */
   private long freeBytes;
 
   static Stream<Arguments> rows() {
@@ -261,7 +263,7 @@ final class ColdWriteRowsTest extends Scenario {
    */
   private void fillDisk() {
     if (freeBytes == 0) {
-      freeBytes = 24 << 20;
+      freeBytes = 32 << 20;
       shrinkDisk(COARSE_STEP);
       emptyDisk();
       freeBytes = Math.max(0, freeBytes) + COARSE_STEP;
@@ -273,8 +275,9 @@ final class ColdWriteRowsTest extends Scenario {
     isDiskFull = true;
     for (boolean hasRoom = takesData(); hasRoom; freeBytes -= hasRoom ? step : 0) {
       assertTrue(freeBytes > -200 * step, "the disk is never full");
-      node.disk().limit(node.disk().used() + Math.max(0, freeBytes));
-      if (freeBytes <= 0) { // The WAL's prepared segments still count as free space.
+      long unallocated = freeBytes - node.core().wal().preparedBytes();
+      node.disk().limit(node.disk().used() + Math.max(0, unallocated));
+      if (unallocated <= 0) { // Only the WAL can use up its prepared segments.
         ask(List.of(List.of("SET", keyOfOtherGroup, "v".repeat(30_000))));
       }
       pass(200 * MILLI);
@@ -307,7 +310,7 @@ final class ColdWriteRowsTest extends Scenario {
   }
 
   private void checkPeak(String label, ColdShape shape) {
-    long bound = 2 * MEMORY_MAX + 2L * shape.valueBytes();
+    long bound = MEMORY_MAX * 3 / 2 + 2L * shape.valueBytes();
     if (peak.bytes() > bound) {
       failures.add("%s: %,d bytes were in memory, of %,d".formatted(label, peak.bytes(), bound));
     }

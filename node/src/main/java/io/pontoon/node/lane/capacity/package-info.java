@@ -34,12 +34,14 @@
  * log of deletions. A batch is admitted to that reserve by its {@code DiskEffect}. If it mixes
  * deletions with other writes, or has a script, the entry's {@code Allowance} says that the disk is
  * full, and all replicas refuse the writes that add data. A script goes on once it has deleted or
- * moved something. Moves and scripts stop when they have added data or used their part of the
- * reserve; deletions leave only the space of snapshots that are being written.
+ * moved something, and is undone if it then adds more than a little. Moves and scripts stop when
+ * they have added data or used their part of the reserve; deletions leave only the space of
+ * snapshots that are being written.
  *
  * <p>With tiering, the reserve can take a second copy of all cold values, which removals may
  * rewrite, and each entry bounds what one write may copy or pad. If apply still finds neither
- * memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}.
+ * memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}. It reads nothing meanwhile,
+ * so it first names successors for its groups and tells the routers why.
  *
  * <p>Rejected: admitting small batches, since a small command can copy a large value; keeping
  * deletions out of the space for a snapshot that has not begun, since it may never begin.

@@ -14,6 +14,7 @@ import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Store;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.TierUsage;
+import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.memory.ColdFiles;
 import io.pontoon.node.store.memory.ColdReadError;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -126,6 +128,35 @@ class NodeTierTest implements Clock, ColdTier.Waiter {
     assertEquals(0, waits);
     assertEquals(KEYS, store.keyspace.size());
     assertEquals(List.of(), failures);
+  }
+
+  /** Each round first changes a few keys whose values have gone cold beside much garbage. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rewritesUnderAJournalNeedBoundedSpaceAndCanBeUndone(boolean isRandom) {
+    int rewritten = KEYS / 2;
+    int rounds = 40;
+    write(false);
+    Digest before = store.keyspace.digest();
+    SplittableRandom random = new SplittableRandom(1);
+    long limit = disk.used() + 3L * rewritten * VALUE.length();
+    disk.limit(limit);
+    tier.files().leaveFree(limit);
+    runOnLane();
+    duringPause = tier::stopWaiting;
+
+    store.keyspace.journals().begin();
+    for (int i = 0; i < rounds * rewritten; i++) {
+      int number = isRandom ? random.nextInt(rewritten) : i % rewritten;
+      store.run("APPEND", "k" + number, "x");
+      if (i % rounds == 0) {
+        store.run("SET", "k" + (rewritten + i / rounds), "short");
+      }
+    }
+    store.keyspace.journals().undo();
+
+    assertEquals(0, pauses);
+    assertEquals(before, store.keyspace.digest());
   }
 
   @Test

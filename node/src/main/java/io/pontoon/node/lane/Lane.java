@@ -96,6 +96,7 @@ public final class Lane implements ReplicaHost {
   private final LaneFrames frames;
   private final SlotMessages slots;
   private final LanePause pause;
+  private final LaneWait wait;
   private boolean closed;
   private long now;
 
@@ -140,6 +141,7 @@ public final class Lane implements ReplicaHost {
     this.compaction = new LaneCompaction(this, laneTicker.memory(), snapshots::heldBytes);
     NodeTier tier = parts.memory().tier();
     this.sweep = tier == null ? null : new LaneSweep(this, compaction, tier);
+    this.wait = new LaneWait(pause, laneTicker.handover(), peers);
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);
@@ -339,6 +341,9 @@ public final class Lane implements ReplicaHost {
         replica != null;
         replica = replicas.nextActive()) {
       replica.time(now, wallMillis);
+      if (sweep != null) {
+        wait.attach(replica);
+      }
       replica.doWork();
       search.track(replica);
       boolean mayHaveGrown = replica.takeMayHaveGrown();
@@ -372,19 +377,6 @@ public final class Lane implements ReplicaHost {
     } else if (replicaLifecycle.map().version() >= ClusterVersion.LARGE_COMMANDS) {
       pause.begin(group, bytes);
     }
-  }
-
-  /** The lane reads nothing while it waits, so all that others must know is sent now. */
-  @Override
-  public void beginsWait() {
-    pause.waitForDisk(true);
-    laneTicker.handover().abdicateAll();
-    peers.flush();
-  }
-
-  @Override
-  public void endsWait() {
-    pause.waitForDisk(false);
   }
 
   @Override

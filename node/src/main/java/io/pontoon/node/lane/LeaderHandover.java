@@ -118,7 +118,7 @@ final class LeaderHandover {
     pending.put(
         replica.group(), new Pending(now + PATIENCE_NANOS, now + slowLinkPatience.nanos(now)));
     replica.time(now, wallMillis);
-    replica.transferLeadership(successor);
+    replica.leadership().transfer(successor);
     replicas.activate(replica);
   }
 
@@ -143,7 +143,7 @@ final class LeaderHandover {
             "group {}: handing leadership to node {}, because this lane waits for disk space",
             replica.group(),
             replica.info().nodeOf(heir.get().replica()));
-        replica.abdicate(heir.get().replica());
+        replica.leadership().abdicate(heir.get().replica());
       }
     }
   }

@@ -102,7 +102,7 @@ final class MembershipChanger {
           }
         }
         case Step.TransferLeadership(int to) -> {
-          replica.transferLeadership(to);
+          replica.leadership().transfer(to);
           replicas.activate(replica);
         }
         case Step.Tell(GroupConfig config) -> {

@@ -23,7 +23,6 @@ import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.Tiering;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -445,10 +444,6 @@ public final class Replica {
     snapshots.retention().tick();
     shareSeed();
     machine.tidy();
-    Tiering tiering = machine.tiering();
-    if (tiering != null) {
-      tiering.runOn(host);
-    }
     return search.onTick(stamp) || due;
   }
 
@@ -502,20 +497,9 @@ public final class Replica {
     raft.step(now, new Input.TransferEnded(to, arrived, index));
   }
 
-  /**
-   * Transfers leadership, if this replica has it, to whichever replica is most likely to take it at
-   * once.
-   */
-  public void transferLeadership(int toReplica) {
-    runs.beforeTransfer(() -> raft.step(now, new Input.TransferLeadership(toReplica)));
-  }
-
-  /**
-   * Hands the leadership over at once, even from the middle of an entry. The successor may lack
-   * entries that are not committed, so their outcome is as unknown as after a crash.
-   */
-  public void abdicate(int toReplica) {
-    host.send(this, raft.abdicate(toReplica));
+  /** The ways to give this replica's leadership away. */
+  public Leadership leadership() {
+    return new Leadership(this, raft, host);
   }
 
   /** The snapshots of this replica's state. */

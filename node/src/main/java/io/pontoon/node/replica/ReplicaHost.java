@@ -17,7 +17,6 @@ import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
-import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.transaction.Inquiry;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,7 +25,7 @@ import java.util.function.Consumer;
  * What the lane does for its replicas. Called on the lane's thread, during {@link Replica#doWork}
  * and the {@code on…} calls.
  */
-public interface ReplicaHost extends ColdTier.Waiter {
+public interface ReplicaHost {
   /** Sends to another replica of the group; may be lost. */
   void send(Replica replica, Message message);
 
@@ -219,16 +218,6 @@ public interface ReplicaHost extends ColdTier.Waiter {
    */
   default void pause(int group, long bytes) {
     // nobody waits for it
-  }
-
-  @Override
-  default void beginsWait() {
-    // Only a lane has peers to tell.
-  }
-
-  @Override
-  default void endsWait() {
-    // Only a lane has peers to tell.
   }
 
   /** Whether a node of the replica's group has announced such a pause. */

@@ -32,8 +32,6 @@ import io.pontoon.node.server.thread.StartupThreads;
 import io.pontoon.node.server.thread.WalThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -60,8 +58,6 @@ public final class Node implements AutoCloseable {
   /** Null without {@code tiering.dir}. */
   private final Disk coldDisk;
 
-  private final Path dataDirectory;
-  private final Path coldDirectory;
   private final NettyLoops loops;
   private final ScheduledExecutorService files;
   private final ScheduledExecutorService controller;
@@ -129,8 +125,6 @@ public final class Node implements AutoCloseable {
       throws IOException {
     this.disk = disk;
     this.coldDisk = coldDisk;
-    this.dataDirectory = config.get(NodeConfig.DATA_DIR);
-    this.coldDirectory = config.get(NodeConfig.TIERING_DIR);
     String name = "node" + config.get(NodeConfig.NODE_ID);
     loops = new NettyLoops(config.lanes(), name + "-lane");
     files = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, name + "-files"));
@@ -256,23 +250,15 @@ public final class Node implements AutoCloseable {
     core.onFailure(action);
   }
 
-  /** The free space that this node needs on the volume of a directory. Any thread. */
-  public long reservedBytes(Path directory) {
-    if (isOnSameVolume(directory, dataDirectory)) {
-      return core.reservedBytes();
-    }
-    NodeTier tier = core.tier();
-    boolean hasColdFiles =
-        tier != null && coldDisk != null && isOnSameVolume(directory, coldDirectory);
-    return hasColdFiles ? tier.files().floorBytes() + tier.diskReserve(0) : 0;
+  /** The free space that other writers must leave on the data directory's volume. Any thread. */
+  public long reservedBytes() {
+    return core.reservedBytes();
   }
 
-  private static boolean isOnSameVolume(Path one, Path other) {
-    try {
-      return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
-    } catch (IOException missing) {
-      return false; // A write there fails with its own error.
-    }
+  /** The same for the volume of {@code tiering.dir}; 0 without that. Any thread. */
+  public long reservedColdBytes() {
+    NodeTier tier = core.tier();
+    return tier == null || coldDisk == null ? 0 : tier.files().floorBytes() + tier.diskReserve(0);
   }
 
   /** The port where peers and routers reach it. */

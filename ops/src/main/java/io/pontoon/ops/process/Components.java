@@ -283,7 +283,7 @@ public final class Components {
         new LoadingEndpoint(config, progress, loadingReaders(config, progress, ofMetrics))) {
       node = Node.start(config, tls, progress);
     }
-    NodeReserves.OF_PROCESS.add(node);
+    NodeReserves.OF_PROCESS.add(node, config);
     node.onFailure(failure -> onFailure.accept(stopped(config.get(NodeConfig.NODE_ID), failure)));
     try {
       Router door = door(config, tls, node);

@@ -1,10 +1,13 @@
 package io.pontoon.ops.process;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.server.Node;
 import io.pontoon.ops.backup.DiskReserve;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,12 +18,12 @@ import org.jspecify.annotations.NullMarked;
 final class NodeReserves implements DiskReserve {
   static final NodeReserves OF_PROCESS = new NodeReserves();
 
-  private final List<Node> nodes = new CopyOnWriteArrayList<>();
+  private final Map<Node, NodeConfig> nodes = new ConcurrentHashMap<>();
 
   private NodeReserves() {}
 
-  void add(Node node) {
-    nodes.add(node);
+  void add(Node node, NodeConfig config) {
+    nodes.put(node, config);
   }
 
   void remove(Node node) {
@@ -30,6 +33,22 @@ final class NodeReserves implements DiskReserve {
   /** Each node compares the whole free space with its own reserve, so the largest one decides. */
   @Override
   public long bytesAt(Path directory) {
-    return nodes.stream().mapToLong(node -> node.reservedBytes(directory)).max().orElse(0);
+    long most = 0;
+    for (Map.Entry<Node, NodeConfig> each : nodes.entrySet()) {
+      if (isOnSameVolume(directory, each.getValue().get(NodeConfig.DATA_DIR))) {
+        most = Math.max(most, each.getKey().reservedBytes());
+      } else if (isOnSameVolume(directory, each.getValue().get(NodeConfig.TIERING_DIR))) {
+        most = Math.max(most, each.getKey().reservedColdBytes());
+      }
+    }
+    return most;
+  }
+
+  private static boolean isOnSameVolume(Path one, Path other) {
+    try {
+      return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
+    } catch (IOException missing) {
+      return false; // A write there fails with its own error.
+    }
   }
 }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose backups and audit log are on the volume of its data. */
 @Tag("integration")
+@Tag("long")
 @NullMarked
 final class SharedVolumeTest {
   private static final int VOLUME_MEGABYTES = 128;

@@ -37,8 +37,8 @@ final class NodeVariants {
           Variant.of(
                   "a leadership transfer does not wake the group in its lane",
                   NODE + "lane/pool/Lanes.java",
-                  "    lane.prepare(replica);\n    replica.transferLeadership(toReplica);",
-                  "    replica.transferLeadership(toReplica);",
+                  "    lane.prepare(replica);\n    replica.leadership().transfer(toReplica);",
+                  "    replica.leadership().transfer(toReplica);",
                   10,
                   "lacks the end of the transfer")
               .under("transfer-while-hibernating", 0),

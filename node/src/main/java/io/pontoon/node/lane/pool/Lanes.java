@@ -130,7 +130,7 @@ public final class Lanes {
 
   private static void transferLeadership(Lane lane, Replica replica, int toReplica) {
     lane.prepare(replica);
-    replica.transferLeadership(toReplica);
+    replica.leadership().transfer(toReplica);
   }
 
   /** See {@link LogRetention#release}. Any thread. */

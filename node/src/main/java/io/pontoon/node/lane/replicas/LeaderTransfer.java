@@ -118,7 +118,7 @@ public final class LeaderTransfer {
     boolean isColder = theirs.has(Fitness.COLD) && !fitness.isCold();
     if (now - known.due >= 0 && (wanted || !isColder)) {
       log.info("group {}: transferring leadership to replica {}", replica.group(), target);
-      replica.transferLeadership(target);
+      replica.leadership().transfer(target);
       replicas.activate(replica);
       known = new Candidate(target, now + wait.nanos(now));
     }

@@ -92,7 +92,7 @@ class ApplyBacklogTest {
   void itCatchesUpBeforeItLeads() {
     write("set k a");
     write("set k b");
-    leader.transferLeadership(2);
+    leader.leadership().transfer(2);
     while (!follower.leads()) {
       world.cycle();
     }

@@ -59,17 +59,17 @@ final class ColdLimitsTest extends TierScenario {
   }
 
   @Test
-  void writesGetOomWhenSmallValuesFillTheMemory() {
+  void writesGetOomWhenKeysFillTheMemory() {
     startTiered(2);
     fill();
-    String small = "s".repeat(200);
-    int fitting = (int) (MEMORY_MAX / small.length());
-    List<String> replies = writeUntilRefused(0, fitting, i -> "SET s" + i + " " + small);
+    String name = "s".repeat(200);
+    int fitting = (int) (MEMORY_MAX / name.length());
+    List<String> replies = writeUntilRefused(0, fitting, i -> "SET " + name + i + " 1");
 
     assertTrue(replies.size() > fitting / 2, replies.size() + " of " + fitting);
     replies.stream().filter(reply -> !reply.equals("+OK")).forEach(each -> assertStarts(OOM, each));
     read(0, KEYS);
-    checkEach(0, fitting / 2, i -> "DEL s" + i, _ -> ":1");
+    checkEach(0, fitting / 2, i -> "DEL " + name + i, _ -> ":1");
     await("room", () -> call(set(KEYS)).equals("+OK"));
     write(KEYS, KEYS * 3 / 2);
     audit();

@@ -144,8 +144,9 @@ final class FullDiskTest extends TierScenario {
 
     String script =
         "redis.call('lpop',KEYS[1]) local count=%d for i=1,8*count do local k=ARGV[1]..%s"
+                .formatted(count, number)
             + " redis.call('hset',k,'n',i) redis.call('hdel',k,'n') end return 1";
-    check(eval(script.formatted(count, number), "1 " + queue + " " + name), ":1");
+    check(eval(script, "1 " + queue + " " + name), ":1");
     checkEach(0, count, i -> "HGET " + name + i + " v", i -> "$" + value(i));
     world.watch().checkEqual();
   }

@@ -4,8 +4,9 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs, promisify } from "node:util";
 import { Cluster, RedisServer } from "./servers.mjs";
+import { median, withRange } from "./statistics.mjs";
 import { Trial } from "./trial.mjs";
-import { WORKLOADS } from "./workloads.mjs";
+import { APPLICATIONS, WORKLOADS } from "./workloads.mjs";
 
 const COLD_SECONDS = 15;
 const WARM_UP_SLICE_SECONDS = 3;
@@ -13,8 +14,6 @@ const COLOCATION_SECONDS = 20;
 const SPLIT_SECONDS_MAX = 180;
 /** The JIT compilers count as idle when they use less than this share of the cluster's CPU time. */
 const RESTING_SHARE = 0.05;
-/** The workloads whose geometric mean is reported as the figure for applications. */
-const APPLICATIONS = ["bullmq", "bull", "bee-queue", "multi-brpop", "redlock", "rate-limiter", "mixed"];
 
 const text = (fallback) => ({ type: "string", default: fallback });
 const flag = { type: "boolean" };
@@ -139,8 +138,6 @@ async function compare(name) {
   return { ...median(pairs, (pair) => pair.ratio), ratios: [pairs.map((pair) => pair.ratio), ...others] };
 }
 
-const median = (all, value) => all.toSorted((a, b) => value(a) - value(b))[Math.floor((all.length - 1) / 2)];
-
 /**
  * Runs a workload during a disruption. Prints the throughput of its worst five seconds, relative to
  * the five seconds before the disruption.
@@ -183,11 +180,6 @@ const printRow = (cells) => console.log(`| ${cells.join(" | ")} |`);
 const perOperation = (result, counter) => Number((result[counter] / result.operations).toPrecision(3));
 
 const millis = (result) => (result.p99 === undefined ? "-" : Number(result.p99.toPrecision(2)));
-
-function withRange(ratios) {
-  const range = ` (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
-  return median(ratios, Number).toFixed(2) + (ratios.length > 1 ? range : "");
-}
 
 /**
  * Prints one result. `ratios` has each round's ratio, first for the cluster and then for the other

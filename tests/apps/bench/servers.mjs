@@ -22,11 +22,15 @@ const cpu = (processes) => sum(processes.map(({ pid }) => stat(`/proc/${pid}`).m
 const cpuOfEach = (processes) => Object.fromEntries(processes.map((each) => [`process ${each.pid}`, cpu([each])]));
 const metric = (text, name) => sum([...text.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, "gm"))].map((match) => Number(match[1])));
 
-class Server {
-  constructor(port) {
+export class Server {
+  constructor(port, host = "127.0.0.1") {
     this.port = port;
-    this.url = `redis://127.0.0.1:${port}`;
+    this.url = `redis://${host}:${port}`;
     this.control = new Redis(this.url);
+  }
+
+  async counters() {
+    return {};
   }
 }
 

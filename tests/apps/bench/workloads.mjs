@@ -125,6 +125,15 @@ async function mixed(trial) {
   await trial.measure();
 }
 
+/** SET on 50 connections. With `waits`, WAITAOF follows it, which gives Redis the durability of Pontoon's writes. */
+export async function durableSets(trial, waits) {
+  const clients = times(50, () => connect(trial));
+  callers(trial, clients.length, (caller) =>
+    Promise.all([clients[caller].set(`item:${random(100_000)}`, VALUE), waits && clients[caller].call("WAITAOF", 1, 1, 0)]),
+  );
+  await trial.measure();
+}
+
 const LISTS = QUEUES.map((name) => `list:${name}`);
 
 async function multiBrpop(trial, set = "lists", lists = LISTS) {
@@ -256,6 +265,9 @@ async function pipeBeside(trial) {
 
 const queueOptions = QUEUES.flatMap((name) => ["-q", name]);
 const celeryKeys = QUEUES.flatMap((name) => [name, ...[3, 6, 9].map((priority) => `${name}\x06\x16${priority}`)]);
+
+/** The workloads whose geometric mean is reported as the figure for applications. */
+export const APPLICATIONS = ["bullmq", "bull", "bee-queue", "multi-brpop", "redlock", "rate-limiter", "mixed"];
 
 export const WORKLOADS = {
   bullmq: { title: "BullMQ, 100 jobs in flight", run: bullmq },

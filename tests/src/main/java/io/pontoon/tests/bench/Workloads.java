@@ -88,6 +88,7 @@ final class Workloads {
           Failover.WORKLOAD,
           Detection.WORKLOAD,
           NetworkFaults.WORKLOAD,
+          Zones.WORKLOAD,
           Reads.WORKLOAD,
           Transactions.WORKLOAD,
           PubSub.WORKLOAD,

@@ -5,6 +5,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.command.wire.WriteNumber;
@@ -74,6 +75,7 @@ public final class CompoundCommand {
   private final CommandSpec openSession;
   private final CommandSpec outcome;
   private final CommandSpec keepReplies;
+  private final CommandSpec followCommand;
   private final CommandSpec privateSizes;
   private final CommandSpec outcomeOfPart;
   private final CommandSpec upload;
@@ -115,6 +117,7 @@ public final class CompoundCommand {
     this.openSession = table.internal("open_session");
     this.outcome = table.internal("outcome");
     this.keepReplies = table.internal("keep_replies");
+    this.followCommand = table.internal("follow_command");
     this.privateSizes = table.internal("private_sizes");
     this.outcomeOfPart = table.internal("outcome_of_part");
     this.upload = table.internal("upload");
@@ -461,6 +464,10 @@ public final class CompoundCommand {
     }
     if (spec == outcome) {
       requireSound(sound && args.length(0) == CommandTrace.LENGTH, spec);
+      return;
+    }
+    if (spec == followCommand) {
+      requireSound(sound && args.length(0) == Predecessor.LENGTH, spec);
       return;
     }
     if (spec == keepReplies) {

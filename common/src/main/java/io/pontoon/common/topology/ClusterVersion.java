@@ -266,6 +266,9 @@ public final class ClusterVersion {
   /** From here on a router limits the replies that nodes send it unasked. */
   public static final int INLINE_LIMITS = 11;
 
+  /** From here on a run for one group can continue in later batches, before it has replies. */
+  public static final int CONTINUED_RUNS = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

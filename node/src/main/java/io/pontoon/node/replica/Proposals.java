@@ -2,6 +2,7 @@ package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.common.metrics.SingleWriterHistogram;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -75,6 +76,7 @@ final class Proposals {
   private ClusterSettings settings = ClusterSettings.DEFAULTS;
 
   private final ArrayDeque<UnderWay> underWay = new ArrayDeque<>();
+  private final RoundTime round = RoundTime.ofWrites();
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -297,11 +299,19 @@ final class Proposals {
    * reads that must come first have been served.
    */
   boolean mayPropose() {
-    return underWay.size() < config.underWayMax()
+    return (underWay.size() < config.underWayMax() || mayOverlap())
         && readsBefore.settled(after)
         && !replica.hold().stopsProposals()
         && !isThrottled()
         && !awaitsRoom();
+  }
+
+  /** While replication is slow, small entries are spread over a round instead of waiting for it. */
+  private boolean mayOverlap() {
+    return round.isSlow()
+        && underWay.size() < RoundTime.PARTS
+        && length() <= config.entryBytes()
+        && replica.now() - proposedAt >= round.spacingNanos();
   }
 
   /**
@@ -491,6 +501,7 @@ final class Proposals {
     underWay.poll();
     if (head.index == entry.index() && head.term == entry.term()) {
       latency.record(now - head.since);
+      round.add(now - head.since);
       host.timer().replicated(host.timer().waitingNanos() - head.waitsSince);
       return head.origins;
     }

@@ -83,6 +83,10 @@
  *       changed are repeated. Rounds: one to the leaders, rarely more.
  * </ul>
  *
+ * <p>A run for one group may continue in later batches before it has replies. Each such part begins
+ * with {@code follow_command}, which names the last command of the part before it. The group skips
+ * the part unless its session's kept replies show that it has executed that command.
+ *
  * <p>A {@code PUBLISH} is sent with the run if that is for the group of slot 0, and after it
  * otherwise.
  */

@@ -47,7 +47,7 @@ final class NodeSettings {
 
   /**
    * Entries of one group on their way. Few, so that commands gather while the disk is busy; more
-   * than one, so that it is never idle.
+   * than one, so that it is never idle. {@code Proposals} allows more while replication is slow.
    */
   private static final int UNDER_WAY_MAX = 2;
 

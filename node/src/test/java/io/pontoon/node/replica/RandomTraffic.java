@@ -13,6 +13,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
@@ -148,6 +149,8 @@ final class RandomTraffic {
       case "outcome_of_part" -> of(row, part(), longs(Long.MAX_VALUE));
       case "outcome" -> of(row, trace());
       case "keep_replies" -> of(row, longs(recent(group.session())), longs(1));
+      case "follow_command" ->
+          of(row, (Object) new Predecessor(group.session(), 1, 0, false).args().bytes(0));
       case "open_session" -> of(row, SESSION, new WriteNumber(1, 0, 0).encode());
       case "remember" -> of(row, SESSION, nextWrite(), "+OK\r\n");
       case "once" -> PartCommand.holding(row, nextWrite(), List.of(SESSION), List.of(keyed()));

@@ -53,6 +53,9 @@ final class Pipeline implements CommandQueue {
   /** The most reads in one run; it shrinks when reads must be repeated. */
   int readLimit = RunPlan.STEPS_MAX;
 
+  /** For so many runs, reads are not continued, because that has made some repeat. */
+  int unorderedReads;
+
   /** The groups at which commands have timed out since the pipeline was last empty. */
   private final BitSet silent = new BitSet(0);
 
@@ -78,7 +81,7 @@ final class Pipeline implements CommandQueue {
     step.pipeline = this;
     steps.add(step);
     count(step, 1);
-    if (run == null) {
+    if (run == null || run.lastPart != null) {
       pipelines.schedule(this);
     }
   }
@@ -189,6 +192,7 @@ final class Pipeline implements CommandQueue {
     }
     run = begun;
     mayReserve = true;
+    unorderedReads = Math.max(0, unorderedReads - 1);
     return begun;
   }
 
@@ -206,6 +210,33 @@ final class Pipeline implements CommandQueue {
 
   boolean isRunning() {
     return run != null;
+  }
+
+  /** Returns the run in flight, after removing its answered steps if it may be continued. */
+  @Nullable Run trimmedRun() {
+    if (run != null && run.lastPart != null) {
+      int answered = 0;
+      while (answered < run.count - 1 && steps.get(answered).done) {
+        answered++;
+      }
+      run.count -= answered;
+      remove(answered);
+    }
+    return run;
+  }
+
+  /** Whether steps wait behind the run in flight, and the connection's state lets them join it. */
+  boolean mayContinue() {
+    return run != null
+        && run.count < steps.size()
+        && retry == null
+        && !hasTimedOut
+        && !client.isClosed();
+  }
+
+  /** Has the loop's next tick examine this pipeline. */
+  void schedule() {
+    pipelines.schedule(this);
   }
 
   /** Called when a step is about to get an error. */

@@ -41,6 +41,7 @@ public final class Pipelines {
   private final ReservedRuns reserved;
   private final HeldReads held;
   private final RunPlan plan = new RunPlan();
+  private final Continuations continuations;
 
   /** Pipelines that may be able to begin a run. */
   private final ArrayDeque<Pipeline> scheduled = new ArrayDeque<>();
@@ -65,6 +66,7 @@ public final class Pipelines {
     this.coordinator = coordinator;
     this.reserved = new ReservedRuns(loop);
     this.held = new HeldReads(loop);
+    this.continuations = new Continuations(loop, this, plan, fanOut);
     this.deferred = new DeferredRuns(loop, this::start);
   }
 
@@ -108,7 +110,10 @@ public final class Pipelines {
 
   private void start(Pipeline pipeline) {
     pipeline.scheduled = false;
-    if (pipeline.isReady()
+    Run run = pipeline.trimmedRun();
+    if (run != null) {
+      continuations.extend(run);
+    } else if (pipeline.isReady()
         && !pipeline.awaitsCommands()
         && !pipeline.failOverdue(cluster, loop.now())) {
       coordinator.endings().sendCommits();
@@ -135,8 +140,7 @@ public final class Pipelines {
     endFullBatch(steps.getFirst().group);
     switch (plan.kind) {
       case ALONE -> alone(pipeline);
-      case READS ->
-          new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit), held).send(fanOut);
+      case READS -> read(pipeline, Math.min(plan.count, pipeline.readLimit));
       case GROUP -> toGroup(pipeline, plan.count);
       case TRANSACTION -> coordinator.runAsOne(join(pipeline, plan.count), now);
       case PLANNED -> planned.run(PlannedRun.of(join(pipeline, plan.count)));
@@ -154,21 +158,34 @@ public final class Pipelines {
 
   /**
    * Executes the pipeline's first step by itself. The step is still sent as a run of one if its
-   * group may defer it, or if it may read linked keys.
+   * group may defer it, if it may read linked keys, or if later steps may continue its run.
    */
   private void alone(Pipeline pipeline) {
     Step step = pipeline.steps.getFirst();
     if (step.group > 0 && step.mayReach() && step.isRead() && runLimit(pipeline) > 1) {
-      new ReadRun(pipeline, 1, held).send(fanOut);
+      read(pipeline, 1);
+    } else if (step.group > 0
+        && step.isPlain()
+        && step.isRead()
+        && !step.goesAlone
+        && headFlags(pipeline) == 0
+        && continuations.paysForReads(pipeline, step)) {
+      read(pipeline, 1);
     } else if (step.group > 0
         && step.isPlain()
         && !step.goesAlone
-        && headFlags(pipeline) != 0
-        && (step.request.spec().isWrite() || step.isRead())) {
+        && (step.request.spec().isWrite()
+            ? headFlags(pipeline) != 0 || continuations.paysForWrites(pipeline, step.group)
+            : step.isRead() && headFlags(pipeline) != 0)) {
       toGroup(pipeline, 1);
     } else {
       pipeline.takeFirst().runAlone();
     }
+  }
+
+  private void read(Pipeline pipeline, int count) {
+    Run run = pipeline.begin(count, 1);
+    continuations.send(run, new ReadRun(run, held));
   }
 
   /** The flags of the first step of a run for one group. */
@@ -246,13 +263,22 @@ public final class Pipelines {
       pipeline.takeFirst().request.fail("CLUSTERDOWN Hash slot not served");
       return;
     }
-    if (count == 1) {
-      pipeline.begin(1, 1);
-      pipeline.steps.getFirst().send(headFlags(pipeline));
-      return;
-    }
     int flags = headFlags(pipeline);
     Run run = pipeline.begin(count, count + 1);
+    Step first = pipeline.steps.getFirst();
+    if (count == 1) {
+      first.send(flags);
+    } else {
+      sendTogether(run, link, flags);
+    }
+    if ((count > 1 || first.isWrite()) && continuations.paysForWrites(pipeline, link.group())) {
+      continuations.sentToLog(run, link);
+    }
+    run.landed();
+  }
+
+  private static void sendTogether(Run run, GroupLink link, int headFlags) {
+    int flags = headFlags;
     Step[] steps = run.steps().toArray(new Step[0]);
     int bytes = 0;
     for (Step step : steps) {
@@ -267,7 +293,6 @@ public final class Pipelines {
       }
       flags = CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
     }
-    run.landed();
   }
 
   /** Begins a run that is one transaction, and returns its commands. */

@@ -7,10 +7,12 @@ import io.pontoon.router.cluster.reply.ParkedBytes;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplySlices;
+import io.pontoon.router.cluster.reply.ReplySource;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.scatter.MarkedParts;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * later read must be shown to be at least as recent. That holds if both reads were in the same
  * batch, or in the same cycle of the same lane. The run ends at the first read for which this
  * cannot be shown, and the remaining reads are repeated.
+ *
+ * <p>A run that is continued has one such object for each part. A part delivers its replies after
+ * the part before it. Behind a change, it must have read the same group at no earlier log index.
  */
 @NullMarked
 final class ReadRun {
@@ -32,11 +37,26 @@ final class ReadRun {
    */
   private static final int HELD_BYTES_MAX = 1024;
 
+  /** After a part had to be repeated, so many runs are not continued. */
+  private static final int PAUSED_RUNS = 32;
+
   private final Pipeline pipeline;
   private final HeldReads held;
   private final Run run;
   private final Read[] reads;
   private int awaited;
+
+  /** The part before this one, until that has delivered all that it can. */
+  private @Nullable ReadRun previous;
+
+  private @Nullable ReadRun next;
+
+  /** The log index that earlier parts have seen since a change; -1 if they have seen none. */
+  private long earlierIndex = -1;
+
+  /** The same, including the reads of this part. */
+  private long latestIndex = -1;
+
   private boolean isHolding = true;
 
   /**
@@ -58,6 +78,9 @@ final class ReadRun {
   private int delivered;
 
   private int valid;
+
+  /** Whether the run ends within this part or at its end, so that later parts are repeated. */
+  private boolean isCut;
 
   /** Whether the keys of an already delivered read may have changed after the run was sent. */
   private boolean isBehindChange;
@@ -93,16 +116,29 @@ final class ReadRun {
     UNRESOLVED
   }
 
-  ReadRun(Pipeline pipeline, int count, HeldReads held) {
-    this.pipeline = pipeline;
+  ReadRun(Run run, HeldReads held) {
+    this(run, run.steps(), held);
+  }
+
+  private ReadRun(Run run, List<Step> steps, HeldReads held) {
+    int count = steps.size();
+    this.pipeline = run.pipeline;
     this.held = held;
-    this.run = pipeline.begin(count, 1);
+    this.run = run;
     this.reads = new Read[count];
     this.awaited = count;
     this.valid = count;
     for (int i = 0; i < count; i++) {
-      reads[i] = new Read(pipeline.steps.get(i), i);
+      reads[i] = new Read(steps.get(i), i);
     }
+  }
+
+  /** Creates the part after this one, which must still await a reply. */
+  ReadRun next(Step[] steps) {
+    ReadRun later = new ReadRun(run, List.of(steps), held);
+    later.previous = this;
+    next = later;
+    return later;
   }
 
   void send(FanOut fanOut) {
@@ -127,6 +163,8 @@ final class ReadRun {
   }
 
   private void arrived(Read read, State state, byte[] from, int offset, int length) {
+    ReplySource source = pipeline.client.clusterClient().replySource();
+    read.index = source.isNow() && source.group() == read.step.group ? source.index() : -1;
     if (!read.step.mayReach()
         || !(Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys refusal)) {
       completed(read, state, from, offset, length);
@@ -147,24 +185,57 @@ final class ReadRun {
       held.add(this);
     }
     read.state = state;
-    if (!isHolding && read.place == delivered) {
+    if (!isHolding && isNext(read)) {
       deliver(read, from, offset, length);
       release();
     } else if (read.place < valid) {
       keep(read, from, offset, length);
     }
-    if (--awaited == 0) {
-      int limit = valid < reads.length ? 2 * valid : 2 * pipeline.readLimit;
-      pipeline.readLimit =
-          keepsLimit ? pipeline.readLimit : Math.clamp(limit, 2, RunPlan.STEPS_MAX);
-      run.landed();
+    awaited--;
+    ReadRun part = this;
+    while (part != null && part.awaited == 0 && part.previous == null) {
+      part = part.end();
+    }
+  }
+
+  private boolean isNext(Read read) {
+    return previous == null && read.place == delivered;
+  }
+
+  /** Ends this part, and lets the next one deliver. Returns that one, if there is one. */
+  private @Nullable ReadRun end() {
+    int limit = valid < reads.length ? 2 * valid : 2 * pipeline.readLimit;
+    pipeline.readLimit = keepsLimit ? pipeline.readLimit : Math.clamp(limit, 2, RunPlan.STEPS_MAX);
+    ReadRun later = next;
+    if (later == null || isCut) {
+      run.close();
+    }
+    if (later != null) {
+      later.follow(this);
+    }
+    run.partLanded();
+    return later;
+  }
+
+  private void follow(ReadRun before) {
+    previous = null;
+    if (before.isCut) {
+      keepsLimit = true;
+      endAt(0);
+    }
+    isBehindChange = before.isBehindChange;
+    changedGroup = before.changedGroup;
+    earlierIndex = before.latestIndex;
+    latestIndex = earlierIndex;
+    if (!isHolding) {
+      release();
     }
   }
 
   /** Keeps a reply until it is next. If the router has no room, the run ends before this read. */
   private void keep(Read read, byte[] from, int offset, int length) {
     long heap = read.rest == null ? length : read.rest.heap();
-    if (length == from.length || read.place == delivered) {
+    if (length == from.length || isNext(read)) {
       parked().add(heap); // It was admitted when it was fetched, or it waits only for a moment.
     } else if (!parked().tryAdd(heap)) {
       endAt(read.place);
@@ -188,6 +259,8 @@ final class ReadRun {
 
   /** Ends the run before this place. The reads from there on will be repeated. */
   private void endAt(int place) {
+    isCut = true;
+    run.close();
     for (; valid > place; valid--) {
       forget(reads[valid - 1]);
     }
@@ -200,7 +273,7 @@ final class ReadRun {
   /** Delivers the replies that are next in order, and holds no further ones. */
   void release() {
     isHolding = false;
-    while (delivered < valid && reads[delivered].state != State.AWAITED) {
+    while (previous == null && delivered < valid && reads[delivered].state != State.AWAITED) {
       byte[] reply = reads[delivered].reply;
       deliver(reads[delivered], reply, 0, reply.length);
     }
@@ -253,6 +326,12 @@ final class ReadRun {
     if (read.state == State.FAILED || (!isBehindChange && read.state != State.CHANGED)) {
       return true;
     }
+    if (earlierIndex >= 0 && (group == 0 || group != changedGroup || read.index < earlierIndex)) {
+      pipeline.unorderedReads = PAUSED_RUNS;
+      keepsLimit = true;
+      return false;
+    }
+    latestIndex = Math.max(latestIndex, read.index < 0 ? Long.MAX_VALUE : read.index);
     if (!isBehindChange) {
       isBehindChange = true;
       changedGroup = group;
@@ -308,6 +387,9 @@ final class ReadRun {
     long parkedBytes;
     long moment;
 
+    /** The log index at which its group has read it; -1 if that is not known. */
+    long index = -1;
+
     /** Whether this read has also read linked keys, which may be in any group. */
     boolean isLinked;
 
@@ -336,7 +418,7 @@ final class ReadRun {
 
     @Override
     public boolean isReady() {
-      return isDiscarded() || (place == delivered && step.consumer().isReady());
+      return isDiscarded() || (isNext(this) && step.consumer().isReady());
     }
 
     @Override

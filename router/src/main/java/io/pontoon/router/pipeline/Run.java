@@ -26,6 +26,20 @@ final class Run {
    */
   boolean isJoint;
 
+  /** Null unless {@link Continuations} may append further steps. */
+  Continuations.@Nullable Part lastPart;
+
+  /** The earliest time for the next part, and whether a timer is set for it. */
+  long nextPartAt;
+
+  boolean hasTimer;
+
+  /** Whether a step has had another outcome than its final reply, so the run must end. */
+  boolean isClosed;
+
+  /** The parts in flight, if the run was sent so that it can be continued. */
+  int parts;
+
   Run(Pipeline pipeline, int count, int awaited) {
     this.pipeline = pipeline;
     this.count = count;
@@ -43,6 +57,46 @@ final class Run {
    */
   void follows(Step step) {
     step.finishes = true;
+    close();
+    landed();
+  }
+
+  /**
+   * Appends the pipeline's next steps. The run then awaits so many more calls of {@link #landed}.
+   */
+  void grow(Step[] next, int landings) {
+    for (Step step : next) {
+      step.run = this;
+    }
+    count += next.length;
+    awaited += landings;
+  }
+
+  /** Lets no further step join the run. */
+  void close() {
+    isClosed = true;
+    lastPart = null;
+  }
+
+  /** Called when a step that was sent to a group has its result. */
+  void landed(Step step) {
+    if (!step.done) {
+      close();
+    }
+    if (step.endsPart) {
+      step.endsPart = false;
+      partLanded();
+    } else {
+      landed();
+    }
+  }
+
+  /** Like {@link #landed()}, for the last result of a part. */
+  void partLanded() {
+    parts--;
+    if (lastPart != null && awaited > 1) {
+      pipeline.schedule();
+    }
     landed();
   }
 

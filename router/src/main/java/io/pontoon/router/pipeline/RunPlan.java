@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandCost;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Trait;
 import io.pontoon.router.cluster.group.RouteTable;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -103,6 +104,18 @@ final class RunPlan {
       kind = Kind.ALONE;
       count = 1;
     }
+  }
+
+  /** Whether the chosen run, which begins with this step, can be a {@link ReadRun}. */
+  boolean isOfReads(Step first) {
+    return kind == Kind.READS
+        || (kind == Kind.ALONE && first.group > 0 && first.isPlain() && first.isRead());
+  }
+
+  /** Whether all steps of the chosen run belong in this group's log. */
+  boolean isForLogOf(int group, Step[] chosen) {
+    return (kind == Kind.GROUP || (kind == Kind.ALONE && chosen[0].request.spec().isWrite()))
+        && Arrays.stream(chosen).allMatch(step -> step.group == group);
   }
 
   private void consider(Kind other, int steps) {

@@ -57,8 +57,12 @@ public abstract class Step implements ReplySink {
   /** Set when a {@link ReadRun} could not read this step's linked keys as one snapshot. */
   boolean hasMissedLinks;
 
+  /** Whether the step is the last one that its run has sent in one batch. */
+  boolean endsPart;
+
   private boolean needsPlan;
   private boolean isWrite;
+  private boolean mayBeContinued;
 
   /** Whether the step was last sent as {@link CommandCodec#DEFERRABLE}. */
   private boolean mayBeDeferred;
@@ -186,6 +190,16 @@ public abstract class Step implements ReplySink {
     return false;
   }
 
+  /** Whether steps that arrive after this one was sent may follow it in its run. */
+  final boolean mayBeContinued() {
+    return mayBeContinued && request.reply().whole().delay == null;
+  }
+
+  /** Whether the step was last sent as a write. */
+  final boolean isWrite() {
+    return isWrite;
+  }
+
   /** Handles the group's reply. */
   protected Result take(byte[] from, int offset, int length) {
     answer(from, offset, length);
@@ -238,7 +252,7 @@ public abstract class Step implements ReplySink {
    * log.
    */
   final void send(int flags) {
-    Request command = command(false);
+    Request command = prepare(false);
     mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
     sent(command, request.session().submit(group, command.spec(), command.args(), this, flags));
   }
@@ -252,9 +266,25 @@ public abstract class Step implements ReplySink {
 
   /** Adds the step to a link's ordered batch, with {@code flags} of {@link CommandCodec}. */
   final void send(GroupLink link, int flags, boolean reserved) {
-    Request command = command(reserved);
+    Request command = prepare(reserved);
     mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
     sent(command, request.session().submitInRun(link, command.spec(), command.args(), this, flags));
+  }
+
+  /**
+   * Builds the command, which may change what the step reports about itself. A script that only
+   * reads cannot be continued, because it could not be retried after a refusal. Nor can a command
+   * that is sent in pieces.
+   */
+  private Request prepare(boolean reserved) {
+    boolean isLast = endsRun();
+    Request command = command(reserved);
+    int wholeMax = request.client().clusterClient().large().largeFrom();
+    mayBeContinued =
+        !isLast
+            && (isPlain() || command.spec().isWrite())
+            && CommandCodec.sizeBound(command.args()) <= wholeMax;
+    return command;
   }
 
   private void sent(Request command, @Nullable String refused) {
@@ -301,7 +331,7 @@ public abstract class Step implements ReplySink {
       } else {
         pipeline().notTried(this);
       }
-      run().landed();
+      run().landed(this);
       return;
     }
     Result result = take(from, offset, length);
@@ -313,7 +343,7 @@ public abstract class Step implements ReplySink {
     if (finishes) {
       request.session().answered();
     }
-    run().landed();
+    run().landed(this);
   }
 
   @Override
@@ -327,16 +357,17 @@ public abstract class Step implements ReplySink {
     if (failure.is(Failure.Kind.SLOTS_MOVED)) {
       timing().waits(Timing.Wait.RETRY);
       pipeline().notTried(this);
-      run().landed();
+      run().landed(this);
       return;
     }
     done = true;
+    run().close();
     pipeline().failing(this);
     if (isWrite) {
       request.session().wrote(request.reply(), group);
     }
     request.reply().onError(failure(failure));
-    run().landed();
+    run().landed(this);
   }
 
   private Pipeline pipeline() {

@@ -103,6 +103,10 @@ public final class CommandCounters {
   public final LongAdder inputOverruns = new LongAdder();
 
   public final LongAdder outputOverruns = new LongAdder();
+
+  /** The times that a connection's run was continued while it was in flight. */
+  public final LongAdder continuations = new LongAdder();
+
   private volatile Traffic rate = new Traffic(0, 0, 0);
   private Traffic sampled;
   private long sampledAt;

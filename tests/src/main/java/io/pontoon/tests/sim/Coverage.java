@@ -48,6 +48,9 @@ public final class Coverage {
    * if an injected fault may also have added or removed groups.
    */
   public void ended() {
+    world
+        .routers()
+        .forEach(router -> add(RareEvent.RUN_CONTINUED_IN_FLIGHT, router.continuations()));
     ClusterMap map = world.watch().map();
     count(RareEvent.AUTOMATIC_SPLIT, isAutomatic() && map.nextGroup() > world.plan().groups());
     count(

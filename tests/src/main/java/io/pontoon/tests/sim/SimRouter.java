@@ -16,6 +16,7 @@ public final class SimRouter extends SimProcess {
 
   private RouterConfig config;
   private RouterCore core;
+  private long earlierContinuations;
   private List<NodeAddress> configured = List.of();
 
   private List<SimThread> loops = List.of();
@@ -67,6 +68,7 @@ public final class SimRouter extends SimProcess {
 
   @Override
   protected void buried(ProcessRun ended, End how) {
+    earlierContinuations = continuations();
     core = null;
     clients.lost();
   }
@@ -98,6 +100,16 @@ public final class SimRouter extends SimProcess {
   /** Gives it other settings for its next start. */
   public void reconfigure(RouterConfig next) {
     config = next;
+  }
+
+  /** How often its processes have continued a run in flight. */
+  long continuations() {
+    return core == null
+        ? earlierContinuations
+        : earlierContinuations
+            + core.clientGateway().counters().stream()
+                .mapToLong(counters -> counters.continuations.sum())
+                .sum();
   }
 
   /** Null while it is down. */

@@ -17,8 +17,8 @@ final class RunVariants {
           Variant.of(
                   "a run goes on behind a refusal",
                   NODE + "replica/machine/BatchExecutor.java",
-                  "stopped = spec.isWrite() && isRefusal",
-                  "stopped = false && isRefusal",
+                  "spec.isWrite() && Predecessors.isRefusal",
+                  "false && Predecessors.isRefusal",
                   20,
                   ORDER)
               .under("none", 3),
@@ -28,6 +28,22 @@ final class RunVariants {
                   "        skip();\n        continue;",
                   "        skip();\n        stopped = false;\n        continue;",
                   20,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a continued run passes a predecessor that was skipped",
+                  NODE + "replica/machine/Predecessors.java",
+                  "places.tried.set(place, !isSkipped(signal));",
+                  "places.tried.set(place);",
+                  120,
+                  ORDER)
+              .under("none", 3),
+          Variant.of(
+                  "a continued run passes a predecessor that was refused",
+                  NODE + "replica/machine/Predecessors.java",
+                  "places.refused.set(place, isRefusal(signal));",
+                  "",
+                  120,
                   ORDER)
               .under("none", 3),
           Variant.of(

@@ -26,6 +26,7 @@ public final class OutcomeCommands {
   public static void bind(Binder binder, CommandTable table) {
     binder.bind(table.internal("outcome"), OutcomeCommands::outcome);
     binder.bind(table.internal("keep_replies"), OutcomeCommands::keep);
+    binder.bind(table.internal("follow_command"), x -> x.reply.ok());
     binder.bind(table.internal("outcome_of_part"), OutcomeCommands::ofPart);
   }
 

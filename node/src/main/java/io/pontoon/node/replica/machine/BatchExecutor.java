@@ -9,8 +9,8 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Outcome;
+import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.command.wire.Refusal;
-import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -122,6 +122,7 @@ final class BatchExecutor {
   private final LockedKeys lockedKeys;
   private final LargeCommand large;
   private final BatchPrefetch prefetch;
+  private final Predecessors predecessors;
   private final Replies replies = new Replies();
   private final ReplyAccounting accounting;
   private final ApplyBudget budget = new ApplyBudget();
@@ -219,6 +220,7 @@ final class BatchExecutor {
     this.compound = new CompoundCommand(table);
     this.lockedKeys = new LockedKeys(table);
     this.prefetch = new BatchPrefetch(table, keyspace);
+    this.predecessors = new Predecessors(sessions);
     this.large = new LargeCommand(table, state.uploads);
     this.runs = new RunState(table, transactions, blocked, keyspace);
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
@@ -462,6 +464,9 @@ final class BatchExecutor {
         stopped = true;
         continue;
       }
+      if (spec.id() == Predecessor.ROW.id()) {
+        stopped = !predecessors.wasExecuted(session, Predecessor.read(execution.args()));
+      }
       accounting.note(spec);
       stopped =
           isDeferred(runFlags, budget.isSpent(spec))
@@ -473,9 +478,11 @@ final class BatchExecutor {
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
       // Only a refused write stops later commands, because replicas may differ on a read's reply.
-      stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
+      stopped =
+          spec.isWrite() && Predecessors.isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
+    predecessors.endBatch();
     prefetch.end();
     endLarge();
   }
@@ -556,10 +563,6 @@ final class BatchExecutor {
       return Execution.Slicing.NONE;
     }
     return runFlags == 0 ? Execution.Slicing.LATER : Execution.Slicing.FIRST;
-  }
-
-  private static boolean isRefusal(@Nullable Signal signal) {
-    return signal instanceof ScriptRefusal || signal instanceof Signal.NeedsOtherKeys;
   }
 
   /**

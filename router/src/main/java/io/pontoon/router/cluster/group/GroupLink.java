@@ -2,8 +2,10 @@ package io.pontoon.router.cluster.group;
 
 import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -50,6 +52,8 @@ public final class GroupLink {
   private final MovedCommands movedCommands;
   private final JointBatches joint;
   private final ParkedBatches parked;
+  private final RoundTime writeRound = RoundTime.ofWrites();
+  private final RoundTime readRound = RoundTime.ofReads();
   private boolean isRemoved;
 
   private long notBefore = Long.MIN_VALUE; // monotonic time may be negative
@@ -193,6 +197,47 @@ public final class GroupLink {
   /** The next ordered commands, of at most so many bytes, go into the same batch. */
   public void keepTogether(int bytes) {
     groupQueue.makeRoom(bytes);
+  }
+
+  /** Whether {@link #add} takes commands of so many bytes. */
+  public boolean hasRoom(int bytes) {
+    return groupQueue.waitingBytes() + bytes <= settings.waitingBytes();
+  }
+
+  /** The rounds of ordered batches. */
+  public RoundTime writeRound() {
+    return writeRound;
+  }
+
+  /** The rounds of plain reads. */
+  public RoundTime readRound() {
+    return readRound;
+  }
+
+  /** The position of an ordered command: the serial of its batch, and its place in that. */
+  public record Position(long serial, int place) {}
+
+  /** The position of the ordered command that has just been added. */
+  public Position lastAdded() {
+    return new Position(ordered.open.serial, ordered.open.count() - 1);
+  }
+
+  /**
+   * Names a command to the group. Returns null unless its batch is in flight for the first time,
+   * and a later batch can follow it.
+   */
+  public Predecessor predecessor(Position position, boolean isWrite) {
+    int at = ordered.find(position.serial);
+    Batch batch = at < 0 ? null : ordered.get(at);
+    boolean isHealthy =
+        batch != null
+            && batch.inFlight
+            && batch.transmission == 1
+            && !batch.expired
+            && movedCommands.isEmpty();
+    return isHealthy
+        ? new Predecessor(groupSession.id(), batch.seq, position.place, isWrite)
+        : null;
   }
 
   /** The next ordered command begins a new batch if the open one has so many bytes. */
@@ -468,6 +513,9 @@ public final class GroupLink {
       gaps = 0;
       ledBy(node, now);
       leaderCache.proved(node);
+      if (batch.transmission == 1) {
+        (batch.ordered ? writeRound : readRound).add(now - batch.sentAt);
+      }
       boolean wasDelayed = retriedAt > batch.opened && batch.isLast(requestId);
       long retries = wasDelayed ? Math.max(0, Math.min(retriedAt, batch.sentAt) - batch.opened) : 0;
       settle(batch, queue, at, reply, ReplyTimes.unreported(group, node, now, retries));

@@ -2,6 +2,7 @@ package io.pontoon.router.cluster.group;
 
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
+import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;
@@ -113,10 +114,17 @@ final class RequestErrors {
     meters.settled().add(batch.count());
     Args args = new Args();
     int at = 0;
+    boolean isContinuation = false;
     for (int i = 0; i < batch.count(); i++) {
       int id = CommandCodec.id(batch.bytes(), at);
       int flags = CommandCodec.flags(batch.bytes(), at);
+      boolean follows = (CommandCodec.runFlags(batch.bytes(), at) & CommandCodec.NO_WAIT) != 0;
+      isContinuation = id == Predecessor.ROW.id() || (isContinuation && follows);
       at = CommandCodec.readArgs(batch.bytes(), at, batch.length(), args);
+      if (isContinuation) {
+        batch.sink(i).onMoved(); // A plain read could pass a predecessor that was refused.
+        continue;
+      }
       int plain = flags & ~CommandCodec.ORDERED_READ;
       boolean isScript = id == ScriptAsRead.WRITE_ID;
       int readId = isScript ? ScriptAsRead.READ_ID : id;
@@ -168,8 +176,9 @@ final class RequestErrors {
     for (int i = 0; i < batch.count(); i++) {
       int flags = CommandCodec.flags(batch.bytes(), at);
       boolean read = (flags & CommandCodec.ORDERED_READ) != 0;
+      boolean isMarker = CommandCodec.id(batch.bytes(), at) == Predecessor.ROW.id();
       at = CommandCodec.readArgs(batch.bytes(), at, batch.length(), args);
-      if (!read) {
+      if (!read && !isMarker) {
         meters.indeterminate().increment();
       }
       asked |= !read && batch.sink(i).isForClient();

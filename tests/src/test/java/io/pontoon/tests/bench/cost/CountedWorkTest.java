@@ -70,7 +70,7 @@ final class CountedWorkTest {
                   + " outcome_of_part keep_replies drop_upload flush_scripts keyspace key_sizes"
                   + " private_sizes settings_revision debug_object notify subscribe count_channels"
                   + " count_subscribers read_mailbox trim_mailbox close_mailbox follow_keys"
-                  + " written_by"),
+                  + " written_by follow_command"),
           internal(
               "it refuses to match more than ChannelKind.MATCH_STEPS_MAX; a cluster runs its case",
               "publish count_receivers list_channels"),

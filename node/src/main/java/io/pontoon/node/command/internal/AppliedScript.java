@@ -334,8 +334,7 @@ final class AppliedScript {
       return refusal;
     }
     if (!hasWritten && DiskCheck.refuses(x, spec, named)) {
-      x.reply.error(DiskEffect.DISK_FULL);
-      return null;
+      return scope.fail(DiskEffect.DISK_FULL); // This also undoes its messages and its MULTI block.
     }
     addedBytes += DiskCheck.addedByCall(x, spec, named);
     if (DiskCheck.exceedsRoom(x, addedBytes)) {

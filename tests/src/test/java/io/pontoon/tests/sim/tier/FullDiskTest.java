@@ -131,6 +131,17 @@ final class FullDiskTest extends TierScenario {
     audit();
   }
 
+  @Test
+  void aScriptWhoseFirstWriteIsRefusedUndoesItsBlock() {
+    startSmall();
+    String queue = key(1);
+    fillQueue(queue);
+    String script = eval("redis.pcall('set',KEYS[1],'x') return 1", "1 " + key(1));
+    String block = call("MULTI; LPOP " + queue + "; " + script + "; EXEC");
+    assertTrue(block.matches("-(EXECABORT .*)?MISCONF .*"), block);
+    check("LLEN " + queue, ":" + jobs);
+  }
+
   /** The script's undo journal needs the first copy of each value, but none of the later ones. */
   @ParameterizedTest
   @ValueSource(strings = {"i%count", "math.random(0,count-1)"})

@@ -10,7 +10,7 @@ set -euo pipefail
 unset CDPATH
 
 # These are the anchors of the page's headings.
-sections=(applications single-commands json-and-bloom-filters newer-types search continuous-backup the-mirror tiering
+sections=(applications three-zones single-commands search continuous-backup the-mirror tiering
   tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover network-faults a-thousand-nodes
   import)
 
@@ -20,15 +20,11 @@ measure_section() {
       measure ops/bench/apps.sh --replicated --beside 6 --beside 24 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
         --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set set-16 get-16
       ;;
+    three-zones) measure ops/bench/run zones --redis "$(redis)" ;;
     single-commands)
       measure ops/bench/run figures
       measure ops/bench/run figures --set wal.fsync=everysec
       measure ops/bench/run durable-writes --redis "$(redis)"
-      ;;
-    json-and-bloom-filters) measure ops/bench/run documents ;;
-    newer-types)
-      measure ops/bench/run newer-types --rows array-reads,array-writes,sketches,ts-add,vsim-f32 --warm-up 10 \
-        --redis "$(redis)"
       ;;
     search)
       measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5
@@ -36,7 +32,7 @@ measure_section() {
       ;;
     continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
     the-mirror) measure ops/bench/run mirror --rows sync,lag,memory,catch-up,jobs --rate 5 --redis "$(redis)" ;;
-    tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
+    tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain,walks --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
       measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000
       ;;

@@ -1,6 +1,8 @@
 package io.pontoon.tests.sim.link;
 
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.LaneContext;
+import io.pontoon.node.server.NodeCore;
 import io.pontoon.tests.sim.SimNode;
 import io.pontoon.tests.sim.SimProcess;
 import io.pontoon.tests.sim.SimRouter;
@@ -61,7 +63,7 @@ public final class AvailabilityCheck {
       case HOST_SLOW, ROUTER_LINK_SLOW ->
           world.after(SLOW_LEADER_MAX, () -> requireNoLeader(target, what));
       case HOST_FLAPS ->
-          world.after(2 * Outage.FLAP_PERIOD - 1, () -> requireNoLeader(target, what));
+          world.after(Outage.FLAP_PERIOD + SECOND, () -> duringSecondFlap(target, what));
       default -> {}
     }
     world.after(
@@ -77,6 +79,22 @@ public final class AvailabilityCheck {
     return world.watch().map().groups().stream()
         .filter(group -> world.watch().map().slots().count(group.id()) > 0)
         .toList();
+  }
+
+  /** A silence within a pause that the node has announced is no failure to its peers. */
+  private void duringSecondFlap(SimNode flapping, String what) {
+    if (world.nodes().stream().noneMatch(peer -> expectsSilence(peer, flapping))) {
+      world.after(Outage.FLAP_PERIOD - SECOND - 1, () -> requireNoLeader(flapping, what));
+    }
+  }
+
+  private static boolean expectsSilence(SimNode peer, SimNode silent) {
+    NodeCore core = peer.core();
+    if (core == null) {
+      return false;
+    }
+    LaneContext lane = core.lanes().all().getFirst().parts();
+    return lane.heartbeat().isPaused(silent.id(), lane.clock().monotonicNanos());
   }
 
   private void requireNoLeader(SimNode node, String what) {

@@ -66,6 +66,9 @@ public final class SimWorld {
 
   private boolean allowsPauses;
 
+  /** Whether the simulator's own checks are running, in which a thread must not stall. */
+  private boolean isObserving;
+
   /** The end of the innermost {@link #until}. */
   private long horizon;
 
@@ -337,6 +340,7 @@ public final class SimWorld {
         thread.processRun().goDark();
       }
       // Also when the power went: what is on disk by then may be what nobody else has seen.
+      isObserving = true;
       thread.processRun().process().worked(thread);
       if (!powered) {
         later(() -> dieOf(thread.processRun()));
@@ -348,6 +352,7 @@ public final class SimWorld {
       throw new SimFailure("broken", thread + ": " + broken, broken);
     } finally {
       current = null;
+      isObserving = false;
     }
     return !thread.processRun().isOver();
   }
@@ -369,7 +374,7 @@ public final class SimWorld {
   /** The work in hand has read a clock. If its thread is to stall here, the world goes on. */
   void clockRead() {
     SimThread thread = current;
-    long nanos = thread == null ? 0 : thread.clockRead();
+    long nanos = thread == null || isObserving ? 0 : thread.clockRead();
     if (nanos == 0 || nemesis.isHealed()) {
       return;
     }

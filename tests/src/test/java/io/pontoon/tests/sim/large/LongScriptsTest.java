@@ -121,6 +121,10 @@ final class LongScriptsTest extends LongScriptScenario {
     judge();
   }
 
+  private void fillDisk(SimNode node) {
+    node.disk().limit(node.disk().used() + (100 << 10));
+  }
+
   @Tag("long")
   @Test
   void aScriptWhoseRouterIsLostIsUndoneOnFullDisks() {
@@ -128,9 +132,13 @@ final class LongScriptsTest extends LongScriptScenario {
     String key = key(1);
     ask(router(1), eval("while true do redis.call('incr', KEYS[1]) end", "1 " + key), null);
     awaitOpen(1);
-    world.nodes().forEach(each -> each.disk().limit(each.disk().used() + (100 << 10)));
-    delay(router(1), leader(1), 5 * SECOND);
-    pass(2 * SECOND);
+    SimNode leader = leader(1);
+    delay(router(1), leader, 5 * SECOND);
+    // The leader's disk fills last, because a handover would abort the script too.
+    world.nodes().stream().filter(each -> each != leader).forEach(this::fillDisk);
+    pass(SECOND);
+    fillDisk(leader);
+    pass(SECOND);
     assertTrue(isOpen(1));
     router(1).die(SimProcess.End.KILLED);
     await("the abort", () -> !isOpen(1));

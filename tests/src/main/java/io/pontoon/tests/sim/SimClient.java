@@ -256,4 +256,8 @@ public final class SimClient {
       world.after(world.bursts().pause(world.now()) + chance.around(thinks), this::work);
     }
   }
+
+  Plan plan() {
+    return world.plan();
+  }
 }

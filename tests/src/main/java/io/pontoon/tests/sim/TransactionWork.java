@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -73,6 +74,11 @@ public final class TransactionWork {
     part.seen = -1;
     part.connection = client.connections();
     part.next.add(new Told(reply -> {}, "WATCH", counter));
+    // With such clocks a STRONG read may be stale, which would lose an update despite the watch.
+    String[] read =
+        client.plan().has(FaultKind.CLOCK_BEYOND)
+            ? new String[] {"CONSISTENCY", "QUORUM", "GET", counter}
+            : new String[] {"GET", counter};
     part.next.add(
         new Told(
             reply -> {
@@ -82,8 +88,7 @@ public final class TransactionWork {
                 part.seen = reply.text() == null ? 0 : Long.parseLong(reply.text());
               }
             },
-            "GET",
-            counter));
+            read));
   }
 
   private void setCounter(Part part) {

@@ -43,8 +43,7 @@ final class LevelJudge {
   }
 
   void check() {
-    boolean beyond =
-        world.plan().faults().stream().anyMatch(fault -> fault.kind() == FaultKind.CLOCK_BEYOND);
+    boolean beyond = world.plan().has(FaultKind.CLOCK_BEYOND);
     EnumSet<ReadLevel> trusted = EnumSet.copyOf(LINEARIZABLE);
     if (beyond) {
       trusted.remove(ReadLevel.STRONG);
@@ -68,8 +67,14 @@ final class LevelJudge {
     }
   }
 
-  /** A read at ALL waits for the voters there are, and says nothing of one that was removed. */
+  /**
+   * A read at ALL waits for the voters there are, and says nothing of one that was removed. A
+   * leader under its lease reports no lag, so MAXLAG depends on the clocks as STRONG does.
+   */
   private boolean isBeyondPromise(LevelFinding finding) {
+    if (finding.kind() == LevelFinding.Kind.LAG_EXCEEDED) {
+      return world.plan().has(FaultKind.CLOCK_BEYOND);
+    }
     return finding.kind() == LevelFinding.Kind.OLDER_THAN_ALL
         && world.watch().mayBeOfRemoved(finding.read().operation());
   }

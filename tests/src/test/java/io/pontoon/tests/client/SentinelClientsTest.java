@@ -92,20 +92,26 @@ final class SentinelClientsTest {
     }
   }
 
-  private static boolean names(Router asked, Router master) {
+  /** The port of the master that a router's Sentinel names; 0 if it names none. */
+  private static int namedBy(Router asked) {
     try {
       Reply reply = ask(asked.sentinel, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
-      return !reply.isNil() && reply.texts().getLast().equals("" + master.port);
+      return reply.isNil() ? 0 : Integer.parseInt(reply.texts().getLast());
     } catch (UncheckedIOException closedWithoutMaster) {
-      return false;
+      return 0;
     }
   }
 
   private static void awaitNamed(Router master, Router... asked) {
     Await.until(
-        "the Sentinels name " + master.port,
+        () ->
+            "the Sentinels of %s name %s instead of %s"
+                .formatted(
+                    ports(asked),
+                    master.port,
+                    Stream.of(asked).map(SentinelClientsTest::namedBy).toList()),
         Await.PATIENCE,
-        () -> Stream.of(asked).allMatch(router -> names(router, master)));
+        () -> Stream.of(asked).allMatch(router -> namedBy(router) == master.port));
   }
 
   private static List<Integer> ports(Router... routers) {

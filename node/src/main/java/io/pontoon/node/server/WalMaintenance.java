@@ -165,7 +165,7 @@ final class WalMaintenance {
     long logBytesMax = room.bound(config.get(NodeConfig.WAL_BYTES_MAX));
     diskSpace.logBytesMax(logBytesMax);
     if (diskSpace.measured(found, taken, now)) {
-      sayWhetherShort(free);
+      sayWhetherShort(found);
     }
     if (last == null && diskSpace.logBound() < logBytesMax) {
       sayThatLogIsBound(free);
@@ -203,8 +203,11 @@ final class WalMaintenance {
     }
     long reserve = tier.diskReserve(snapshots.freedBytes());
     boolean isShared = tier.files().mayShare(ports.disk());
-    tier.files().leaveFree(isShared ? diskSpace.reserve() : 0);
-    return new DiskSpace.Cold(isShared ? reserve : 0, tier.files().roomBytes() - reserve);
+    // A script that rewrites a group's values many times also needs space for their garbage. On a
+    // shared volume, it borrows that from the reserve for snapshots.
+    long garbage = isShared ? 0 : Math.min(reserve, snapshots.largestBytes());
+    tier.files().leaveFree(isShared ? diskSpace.reserve() : garbage);
+    return new DiskSpace.Cold(isShared ? reserve : 0, tier.files().roomBytes() - reserve - garbage);
   }
 
   /** A snapshot of a group that has shrunk frees space, even if it truncates no log. */
@@ -219,13 +222,19 @@ final class WalMaintenance {
     }
   }
 
-  private void sayWhetherShort(long free) {
-    if (diskSpace.isShort()) {
+  private void sayWhetherShort(DiskSpace.Found found) {
+    NodeTier tier = memory().tier();
+    if (tier != null && found.cold().spare() <= 0 && !tier.files().mayShare(ports.disk())) {
+      log.warn(
+          "{} has only the reserve for rewriting cold values left: writes that add data are"
+              + " refused; delete keys, or enlarge the volume of tiering.dir",
+          tier.files().describe());
+    } else if (diskSpace.isShort()) {
       log.warn(
           "{} has {} MiB free, which is the reserve for snapshots and deletions: writes that add"
               + " data are refused; delete keys, or enlarge the disk",
           ports.disk().describe(),
-          free >> 20);
+          found.free() >> 20);
     } else {
       log.info("{} has space again: writes are accepted", ports.disk().describe());
     }

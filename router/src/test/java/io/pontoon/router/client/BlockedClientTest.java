@@ -189,6 +189,30 @@ class BlockedClientTest {
   }
 
   @Test
+  void anElementCountsAsHeapUntilItIsPutBack() {
+    int length = 100_000;
+    List<Long> counted = new ArrayList<>();
+    world.internal(
+        (_, name, _) -> {
+          if (name.equals("block")) {
+            return bytes("*2\r\n$1\r\na\r\n$" + length + "\r\n" + "v".repeat(length) + "\r\n");
+          }
+          counted.add(world.loop().clusterClient().large().countedBytes());
+          return bytes("*1\r\n:1\r\n");
+        });
+    String id = client.send("CLIENT ID\r\n").replies().replaceAll("\\D", "");
+    FrontClient admin = world.client();
+    world.answering(false);
+    client.send("BRPOP a 0\r\n");
+    assertEquals(":1|", admin.send("CLIENT KILL ID " + id + "\r\n").replies());
+    world.answering(true);
+    world.pass(2);
+
+    assertTrue(counted.stream().anyMatch(bytes -> bytes >= length), counted::toString);
+    assertEquals(0, world.loop().clusterClient().large().countedBytes());
+  }
+
+  @Test
   void aClientThatHalfClosesRightBehindItsPopGetsWhatIsThere() {
     List<String> putBack = fillLists();
     world.answering(false);

@@ -36,6 +36,9 @@ public final class PutBacks {
   private static final long GATHER_NANOS = 1_000_000_000;
   private static final long RETRY_NANOS = 100_000_000;
 
+  /** A put-back is copied while it is in flight, so further ones wait above this many bytes. */
+  private static final long SENT_BYTES_MAX = 4 << 20;
+
   private static final Comparator<PutBack> LAST_POP_FIRST =
       Comparator.<PutBack>comparingLong(each -> -each.order).thenComparingInt(each -> each.part);
 
@@ -47,6 +50,7 @@ public final class PutBacks {
   private List<PutBack> due = new ArrayList<>();
   private long dueSince;
   private long pops;
+  private long sentBytes;
 
   /** Abandoned pops whose results are not known yet. */
   private int unresolved;
@@ -131,7 +135,13 @@ public final class PutBacks {
       List<PutBack> all = due;
       due = new ArrayList<>();
       all.sort(LAST_POP_FIRST);
-      all.forEach(PutBack::send);
+      for (PutBack each : all) {
+        if (sentBytes < SENT_BYTES_MAX) {
+          each.send();
+        } else {
+          due.add(each);
+        }
+      }
     }
     if (!whenSettled.isEmpty() && unresolved == 0 && unfinished == 0) {
       whenSettled.forEach(Runnable::run);
@@ -146,11 +156,16 @@ public final class PutBacks {
     private final int part;
     private final Args args;
 
+    /** It cannot be refused, so it counts as heap in use, for which other replies wait. */
+    private final long bytes;
+
     PutBack(PopForm form, long order, int part, Args args) {
       this.form = form;
       this.order = order;
       this.part = part;
       this.args = args;
+      this.bytes = CommandCodec.sizeBound(args);
+      loop.clusterClient().large().takeAnyway(bytes);
     }
 
     void becomeDue() {
@@ -179,9 +194,10 @@ public final class PutBacks {
       int id = (fits ? compound.transaction(true) : push).id();
       int group = loop.clusterClient().table().groupOf(args.bytes(0));
       GroupLink link = loop.clusterClient().link(group);
+      sentBytes += bytes;
       if (link == null
           || !link.add(id, flags, true, noReads, fits ? transaction : args, this, loop.now())) {
-        loop.later(RETRY_NANOS, this::becomeDue);
+        retry();
       }
     }
 
@@ -208,7 +224,7 @@ public final class PutBacks {
           || failure.is(Failure.Kind.ERR)) {
         giveUp(failure.text());
       } else {
-        loop.later(RETRY_NANOS, this::becomeDue);
+        retry();
       }
     }
 
@@ -222,7 +238,15 @@ public final class PutBacks {
       finish();
     }
 
+    private void retry() {
+      sentBytes -= bytes;
+      loop.later(RETRY_NANOS, this::becomeDue);
+      loop.wake();
+    }
+
     private void finish() {
+      sentBytes -= bytes;
+      loop.clusterClient().large().giveBack(bytes);
       unfinished--;
       loop.wake();
     }

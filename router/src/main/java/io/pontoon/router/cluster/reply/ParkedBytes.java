@@ -21,9 +21,12 @@ public final class ParkedBytes {
     return bytes;
   }
 
-  /** Adds bytes unless the router has no room for them; returns whether it has added them. */
+  /**
+   * Adds bytes unless the router has no room for them; returns whether it has added them. A closed
+   * owner counts nothing, so it may keep no long reply.
+   */
   public boolean tryAdd(long more) {
-    boolean fits = limits.mayPark(more);
+    boolean fits = isClosed ? more <= UNREPORTED_MAX : limits.mayPark(more);
     if (fits) {
       add(more);
     }

@@ -36,6 +36,14 @@ class HeldRepliesTest {
   }
 
   @Test
+  void aClientThatHasLeftKeepsNoLongReply() {
+    ParkedBytes parked = new ParkedBytes(limits);
+    parked.close();
+    assertFalse(parked.tryAdd(MIB));
+    assertEquals(0, limits.countedBytes());
+  }
+
+  @Test
   void aFetchedReplyIsCountedOnce() {
     HeldReplies account = account();
     int round = account.announce(140 * MIB);

@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.ProcessMemory;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,9 @@ public final class MemoryFit {
   /** {@code memory}, {@code heap}: bytes of the machine or container, and of the heap at most. */
   public static NodeConfig fit(NodeConfig config, int nodes, long memory, long heap)
       throws StartupException {
-    if (config.get(NodeConfig.MEMORY_MAX) != 0 || memory <= 0) {
+    long given = config.get(NodeConfig.MEMORY_MAX);
+    if (given != 0 || memory <= 0) {
+      warningOf(given, memory, heap).ifPresent(log::warn);
       return config;
     }
     long data = dataBytes("node", nodes, memory, heap);
@@ -52,6 +55,16 @@ public final class MemoryFit {
       log.info("tiering: memory.max is {} MB, which leaves as much for the page cache", data / MB);
     }
     return config.with(NodeConfig.MEMORY_MAX, data);
+  }
+
+  /** A limit that is too large works until the data grows, so it does not prevent a start. */
+  static Optional<String> warningOf(long given, long memory, long heap) {
+    return memory <= 0 || given <= memory - heap - JVM_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            ("memory.max is %d MB, which does not fit %d MB beside the heap and the JVM: the system"
+                 + " may kill this node before it refuses writes; lower memory.max, or add memory")
+                .formatted(given / MB, memory / MB));
   }
 
   /** The memory limit of a mirror: {@code given}, or for 0 what a node would have. */

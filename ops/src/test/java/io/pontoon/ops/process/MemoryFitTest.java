@@ -33,6 +33,13 @@ class MemoryFitTest {
   }
 
   @Test
+  void aLimitThatTheContainerCannotHoldGetsAWarning() {
+    assertTrue(MemoryFit.warningOf(2_048 * MB, 512 * MB, 128 * MB).isPresent());
+    assertTrue(MemoryFit.warningOf(200 * MB, 512 * MB, 128 * MB).isEmpty());
+    assertTrue(MemoryFit.warningOf(2_048 * MB, 0, 128 * MB).isEmpty());
+  }
+
+  @Test
   void aMirrorGetsWhatANodeWould() throws StartupException {
     assertEquals(76, MemoryFit.ofMirror(0, 512 * MB, 128 * MB) / MB);
     assertEquals(716, MemoryFit.ofMirror(0, 1L << 40, 64L << 30) >> 30);

@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -17,10 +18,11 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the writes for which a log entry's leader had no disk space. The entry states that space,
- * so all replicas refuse the same writes.
+ * Refuses the writes for which a log entry's leader had no disk space, or without tiering no
+ * memory. The entry states that room, so all replicas refuse the same writes.
  *
  * <p>The size of an entry bounds what most commands add. The others copy a value or pad a string,
  * and the values that they name bound what they add.
@@ -44,12 +46,22 @@ public final class DiskCheck {
 
   private static final BitSet PADS = rows("setrange", "setbit", "bitfield");
 
+  /** The rows whose result is at least as large as their largest source. */
+  private static final BitSet UNIONS = rows("copy", "sunionstore", "zunionstore", "bitop");
+
+  /** What a script may write regardless of the room, so that it can move data on a full disk. */
+  private static final long MOVED_BYTES = 64 << 20;
+
   private final Keyspace keyspace;
+
+  /** Whether to compute a lower bound instead of an upper one. */
+  private final boolean isLeast;
 
   /** The sizes that the earlier commands of a transaction may give their keys. */
   private final Map<ByteBuffer, Long> sizes = new LinkedHashMap<>();
 
-  private DiskCheck(Keyspace keyspace) {
+  private DiskCheck(Keyspace keyspace, boolean isLeast) {
+    this.isLeast = isLeast;
     this.keyspace = keyspace;
   }
 
@@ -85,7 +97,28 @@ public final class DiskCheck {
 
   /** About the most that a command adds beyond its arguments. It is the same on all replicas. */
   public static long addedBytes(Keyspace keyspace, CommandSpec spec, Args args) {
-    return mayExpand(spec, args) ? new DiskCheck(keyspace).added(spec, args, false) : 0;
+    return mayExpand(spec, args) ? new DiskCheck(keyspace, false).added(spec, args, false) : 0;
+  }
+
+  /** As {@link #addedBytes}, but the least. An intersection or a renaming may add nothing. */
+  public static long leastAddedBytes(Keyspace keyspace, CommandSpec spec, Args args) {
+    return mayExpand(spec, args) ? new DiskCheck(keyspace, true).added(spec, args, false) : 0;
+  }
+
+  /** Whether a command is sure to add more than the memory of the entry's leader can hold. */
+  public static boolean exceedsMemory(Execution x, CommandSpec spec, Args args) {
+    long room = x.settings().memoryRoom();
+    return room != Long.MAX_VALUE
+        && spec.isWrite()
+        && leastAddedBytes(x.keyspace, spec, args) > room;
+  }
+
+  /** The error for scripts that have written so many bytes together; null if they may. */
+  public static @Nullable String refusalOfGrowth(Execution x, long bytes) {
+    if (bytes > Math.max(x.settings().diskRoom(), MOVED_BYTES)) {
+      return DiskEffect.DISK_FULL;
+    }
+    return bytes > x.settings().memoryRoom() ? CommandErrors.OUT_OF_MEMORY : null;
   }
 
   private static boolean mayExpand(CommandSpec spec, Args args) {
@@ -101,7 +134,8 @@ public final class DiskCheck {
     return false;
   }
 
-  private static boolean expands(CommandSpec spec) {
+  /** Whether a row copies or pads a value. */
+  public static boolean expands(CommandSpec spec) {
     return RENAMES.get(spec.id()) || PADS.get(spec.id()) || spec.has(Trait.COPIES);
   }
 
@@ -136,6 +170,8 @@ public final class DiskCheck {
     for (keys.reset(spec, args); keys.next(); ) {
       if (keys.spec().flags().contains("OW")) {
         destination = keys.index();
+      } else if (isLeast) {
+        bytes = UNIONS.get(spec.id()) ? Math.max(bytes, size(args, keys.index())) : 0;
       } else {
         bytes = Math.min(bytes + size(args, keys.index()), COPIED_BYTES_MAX);
       }
@@ -143,8 +179,9 @@ public final class DiskCheck {
     if (destination < 0) {
       return RENAMES.get(spec.id()) ? bytes : 0;
     }
+    long replaced = isLeast ? Math.min(bytes, size(args, destination)) : 0;
     sizes.put(key(args, destination), bytes);
-    return RENAMES.get(spec.id()) && keepsPages(args) && !isNested ? 0 : bytes;
+    return RENAMES.get(spec.id()) && keepsPages(args) && !isNested ? 0 : bytes - replaced;
   }
 
   private boolean keepsPages(Args args) {

@@ -38,6 +38,7 @@ public final class GroupSettings {
   private RedisVersion redisVersion = RedisVersion.of(current);
   private int entryVersion = ClusterVersion.CURRENT;
   private long diskRoom = Long.MAX_VALUE;
+  private long memoryRoom = Long.MAX_VALUE;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
   private boolean followsRedis8 = true;
@@ -83,8 +84,14 @@ public final class GroupSettings {
     return diskRoom;
   }
 
-  public void diskRoom(long bytes) {
-    diskRoom = bytes;
+  /** The same for the memory of a leader without tiering. */
+  public long memoryRoom() {
+    return memoryRoom;
+  }
+
+  public void room(long disk, long memory) {
+    diskRoom = disk;
+    memoryRoom = memory;
   }
 
   /** See {@link ClusterVersion#CONSTANT_CHARGES}. */

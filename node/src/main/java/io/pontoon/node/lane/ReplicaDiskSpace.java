@@ -7,12 +7,14 @@ import static io.pontoon.node.lane.capacity.PeerDiskSpace.SHORT;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.replica.LogSpace;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.wal.Wal;
+import java.util.function.LongSupplier;
 
 /** The space on this node's disk and on the others', as replicas need to know it. Thread-safe. */
 public final class ReplicaDiskSpace implements LogSpace {
@@ -20,8 +22,11 @@ public final class ReplicaDiskSpace implements LogSpace {
   private final Wal wal;
   private final Clock clock;
   private final NodeHeartbeat heartbeat;
+  private final LongSupplier memoryRoom;
 
-  public ReplicaDiskSpace(DiskSpace disk, Wal wal, Clock clock, NodeHeartbeat heartbeat) {
+  public ReplicaDiskSpace(
+      DiskSpace disk, Wal wal, Clock clock, NodeHeartbeat heartbeat, LongSupplier memoryRoom) {
+    this.memoryRoom = memoryRoom;
     this.heartbeat = heartbeat;
     this.disk = disk;
     this.wal = wal;
@@ -58,8 +63,23 @@ public final class ReplicaDiskSpace implements LogSpace {
   }
 
   @Override
-  public long room() {
-    return disk.room();
+  public long room(boolean hasScript) {
+    long room = disk.room();
+    return hasScript && room != Long.MAX_VALUE ? disk.growth().shareOfGroup(room) : room;
+  }
+
+  @Override
+  public long memoryRoom() {
+    return memoryRoom.getAsLong();
+  }
+
+  /** Without room, apply refuses all large copies, so waiting would only delay deletions. */
+  @Override
+  public boolean claimGrowth(long bytes) {
+    long room = Math.min(disk.room(), memoryRoom());
+    return room == Long.MAX_VALUE
+        || room <= DiskCheck.SMALL_BYTES
+        || disk.growth().claim(bytes, room, clock.monotonicNanos());
   }
 
   /**

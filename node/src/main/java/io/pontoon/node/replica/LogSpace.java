@@ -18,8 +18,17 @@ public interface LogSpace {
    */
   Status refusal(Replica replica, DiskEffect effect, long bytes);
 
-  /** The bytes that one write may add, if it is admitted; {@code Long.MAX_VALUE} for no bound. */
-  long room();
+  /**
+   * The bytes that one write may add, if it is admitted; {@code Long.MAX_VALUE} for no bound. A
+   * script cannot claim what it will add, so an entry with one gets only its group's share.
+   */
+  long room(boolean hasScript);
+
+  /** The same for memory, which matters only without tiering. */
+  long memoryRoom();
+
+  /** Claims room for what a batch copies or pads; false if it must wait for earlier batches. */
+  boolean claimGrowth(long bytes);
 
   /** Whether this node's disk has space for a leader's entries. */
   boolean accepts(Replica replica, Message.Append append);

@@ -470,7 +470,8 @@ public final class NodeCore {
               snapshots,
               ports.files(),
               snapshotShare,
-              new ReplicaDiskSpace(diskSpace, wal, ports.clock(), heartbeat),
+              new ReplicaDiskSpace(
+                  diskSpace, wal, ports.clock(), heartbeat, () -> ports.machine().room(memory)),
               transfers,
               links.get(made.size()),
               heartbeat,

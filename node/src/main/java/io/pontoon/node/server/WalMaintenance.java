@@ -4,6 +4,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.ReplicaStatus;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.lane.capacity.MemoryLimit;
@@ -183,11 +184,16 @@ final class WalMaintenance {
   private SnapshotSpace snapshotSpace() {
     SnapshotSpace space = SnapshotSpace.NONE;
     long reported = 0;
+    int groups = 0;
     for (Lane lane : lanes.all()) {
       LaneReport report = lane.report();
       space = space.plus(report.snapshotSpace());
       reported += report.dataBytes();
+      for (ReplicaStatus replica : report.replicas()) {
+        groups += replica.group() == GroupInfo.META ? 0 : 1;
+      }
     }
+    diskSpace.growth().groups(groups);
     return reported == 0 ? space : space.grownBy(Math.max(0, memory().usedBytes() - reported));
   }
 

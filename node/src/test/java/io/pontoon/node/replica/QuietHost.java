@@ -31,8 +31,18 @@ class QuietHost implements ReplicaHost {
         }
 
         @Override
-        public long room() {
+        public long room(boolean hasScript) {
           return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long memoryRoom() {
+          return Long.MAX_VALUE;
+        }
+
+        @Override
+        public boolean claimGrowth(long bytes) {
+          return true;
         }
 
         @Override

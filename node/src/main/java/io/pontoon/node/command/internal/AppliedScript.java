@@ -347,7 +347,7 @@ final class AppliedScript {
     long its = x.keyspace.traffic().touched() - before;
     touched += its;
     touchedMost = Math.max(touchedMost, its);
-    return refusal;
+    return refusal == null ? scope.checkGrowth() : refusal;
   }
 
   /** The patterns of SORT may lead to keys that its user must not read. */
@@ -401,7 +401,7 @@ final class AppliedScript {
     if (reachesAllKeys) {
       each.script.reachAllKeys();
     }
-    commands.run(each);
+    scope.runCall(commands, each);
     if (each.result.needsOtherKeys()) {
       return ScriptRefusal.NOT_LOCAL;
     }

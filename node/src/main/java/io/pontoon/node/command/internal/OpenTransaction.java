@@ -3,7 +3,7 @@ package io.pontoon.node.command.internal;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.message.Notice;
-import io.pontoon.node.command.DiskEffect;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
@@ -131,8 +131,9 @@ final class OpenTransaction implements Transactions.Open {
           + NOTICES_MAX
           + " keyspace events and messages in one shard group; not executed";
     }
-    if (grown > Math.max(x.settings().diskRoom(), GROWTH_OVER_MEMORY_MAX)) {
-      return DiskEffect.DISK_FULL;
+    String lackOfRoom = DiskCheck.refusalOfGrowth(x, grown);
+    if (lackOfRoom != null) {
+      return lackOfRoom;
     }
     return x.script.isOverMemory() && grown > GROWTH_OVER_MEMORY_MAX
         ? CommandErrors.OUT_OF_MEMORY

@@ -48,7 +48,7 @@ final class ReplayedScript {
         if ((flags & WHOLE_GROUP) != 0) {
           each.script.reachAllKeys();
         }
-        commands.run(each);
+        scope.runCall(commands, each);
         x.endCall(each);
       } else if ((flags & WHOLE_GROUP) != 0) {
         boolean bySlot = ScriptRequest.has(x.args, ScriptRequest.VERSION_7);

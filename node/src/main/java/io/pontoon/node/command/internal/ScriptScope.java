@@ -6,6 +6,8 @@ import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.ScriptState;
@@ -71,6 +73,9 @@ final class ScriptScope {
   /** Messages that the router must publish; null if there are none. */
   private @Nullable Publications deferred;
 
+  /** The bytes that the calls of its scripts have written. */
+  private long grown;
+
   /** See {@link #fail}. */
   private @Nullable String failure;
 
@@ -122,6 +127,21 @@ final class ScriptScope {
   void spend(long steps) {
     budget -= steps;
     x.work().add(steps);
+  }
+
+  /** Runs a script's call, and counts what it writes. A replayed call counts the same. */
+  void runCall(CommandRunner commands, Execution call) {
+    long before = x.keyspace.traffic().grown();
+    commands.run(call);
+    if (call.spec().isWrite() && call.spec().hasKeys()) {
+      grown += x.keyspace.traffic().grown() - before;
+    }
+  }
+
+  /** Fails the scope if its scripts have written more than there is room for; else returns null. */
+  @Nullable ScriptRefusal checkGrowth() {
+    String error = DiskCheck.refusalOfGrowth(x, grown);
+    return error == null ? null : fail(error);
   }
 
   /** The current counters of this scope, and of the script whose execution is {@code script}. */

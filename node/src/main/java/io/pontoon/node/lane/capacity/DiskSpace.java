@@ -15,6 +15,9 @@ public final class DiskSpace {
   /** What a snapshot's file takes beside its state. */
   private static final int SNAPSHOT_EXTRA_BYTES = 4 << 10;
 
+  /** New cold data takes its files, as much reserve for rewriting them, and a snapshot. */
+  private static final int COPIES_OF_COLD = 3;
+
   private static final long VOTING_BYTES = 1 << 20;
 
   /** How long to wait for snapshots to free space before clients get an error. */
@@ -109,6 +112,7 @@ public final class DiskSpace {
   private final AtomicLong claimed = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
   private final PeerDiskSpace peers = new PeerDiskSpace();
+  private final GrowthClaims growth = new GrowthClaims();
   private volatile Limits limits =
       new Limits(
           UNBOUNDED,
@@ -194,7 +198,7 @@ public final class DiskSpace {
             free,
             spare,
             Math.max(0, free - own),
-            isTiered ? Math.max(1, spare) : Long.MAX_VALUE,
+            isTiered ? Math.max(1, spare / COPIES_OF_COLD) : Long.MAX_VALUE,
             dataBytes,
             isShort ? Long.MIN_VALUE : taken + dataBytes,
             taken + moveBytes,
@@ -236,6 +240,11 @@ public final class DiskSpace {
   /** The state of this disk that other nodes are sent. */
   public byte state() {
     return limits.state;
+  }
+
+  /** What admitted writes are about to add. */
+  public GrowthClaims growth() {
+    return growth;
   }
 
   /** The states of the other nodes' disks. */

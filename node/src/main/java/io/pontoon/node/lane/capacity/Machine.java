@@ -13,4 +13,19 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record Machine(long bytes, long process, LongSupplier processBytes) {
   public static final Machine UNKNOWN = new Machine(0, 0, () -> 0);
+
+  /** What a JVM takes beside its heap and the data. */
+  private static final long JVM_BYTES = 160 << 20;
+
+  /** The heap may be oversized and mostly unused, so this much is always assumed to fit. */
+  private static final long ROOM_MIN = 64 << 20;
+
+  /** How much a node's data can grow before the system kills the process. */
+  public long room(MemoryLimit memory) {
+    if (bytes == 0 || memory.tier() != null) {
+      return Long.MAX_VALUE;
+    }
+    long heap = Math.min(Runtime.getRuntime().maxMemory(), bytes / 2);
+    return Math.max(ROOM_MIN, bytes - heap - JVM_BYTES - memory.usedBytes());
+  }
 }

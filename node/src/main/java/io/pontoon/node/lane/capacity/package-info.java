@@ -43,6 +43,9 @@
  * memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}. It reads nothing meanwhile,
  * so it first names successors for its groups and tells the routers why.
  *
+ * <p>Without tiering, an entry bounds the same by the machine's memory. A leader claims what a
+ * batch is sure to add in {@code GrowthClaims}, so that groups do not spend the same room.
+ *
  * <p>Rejected: admitting small batches, since a small command can copy a large value; keeping
  * deletions out of the space for a snapshot that has not begun, since it may never begin.
  *

@@ -3,6 +3,7 @@ package io.pontoon.node.replica.batch;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.DiskCheck;
@@ -86,6 +87,37 @@ public final class BatchCheck {
     }
     checked.forget();
     return all == null ? DiskEffect.FREES : all;
+  }
+
+  /** How a batch may expand. A write above {@code room} adds nothing, since apply refuses it. */
+  public BatchGrowth growth(EncodedCommands commands, Keyspace keyspace, long room) {
+    boolean hasScript = false;
+    boolean mayExpand = false;
+    long bytes = 0;
+    int at = commands.from();
+    for (int i = 0; i < commands.count(); i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), checked);
+      if (spec.isWrite()
+          && (spec.isInternal() || ScriptRequest.is(spec) || DiskCheck.expands(spec))) {
+        mayExpand = true;
+        hasScript |= hasScript(spec);
+        long least = DiskCheck.leastAddedBytes(keyspace, spec, checked);
+        bytes += least <= room ? least : 0;
+      }
+    }
+    checked.forget();
+    return mayExpand ? new BatchGrowth(bytes, true, hasScript) : BatchGrowth.NONE;
+  }
+
+  private boolean hasScript(CommandSpec spec) {
+    boolean found = ScriptRequest.is(spec);
+    if (compound.is(spec)) {
+      for (int i = compound.firstCommand(checked); i < checked.count() && !found; i++) {
+        found = ScriptRequest.is(compound.command(checked, i));
+      }
+    }
+    return found;
   }
 
   /** Whether the command, or a command nested in it, may need more memory. */

@@ -637,9 +637,10 @@ final class BatchExecutor {
   private void execute(CommandSpec spec, int bytes, long now, long seed, boolean overMemory) {
     boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
     long steps = 0;
-    if (overMemory
-        && BatchCheck.grows(compound, spec, execution.args())
-        && !ScriptRequest.is(spec)) {
+    if ((overMemory
+            && BatchCheck.grows(compound, spec, execution.args())
+            && !ScriptRequest.is(spec))
+        || DiskCheck.exceedsMemory(execution, spec, execution.args())) {
       execution.beginRefused(spec, now, seed);
       reply.error(outOfMemory(spec));
     } else if (DiskCheck.refuses(execution, spec, execution.args())) {

@@ -124,7 +124,7 @@ final class KeyspaceState {
     mailboxes.allow(allowance.heapBytes());
     transactions.allow(allowance.heapBytes());
     uploads.allow(allowance.uploadBytes());
-    settings.diskRoom(allowance.diskBytes());
+    settings.room(allowance.diskBytes(), allowance.memoryBytes());
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -175,6 +176,33 @@ final class FullDiskTest extends TierScenario {
     assertStarts(MISCONF, call("SETRANGE " + key(1) + " " + DISK_BYTES + " x"));
     check(copy + 0, ":1");
     audit();
+  }
+
+  /** Each write fits the disk by itself, and no group's entry knows of the others. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SETRANGE %s 4000000 x",
+        "EVAL return(redis.call('setrange',KEYS[1],4000000,'x')) 1 %s"
+      })
+  void groupsDoNotShareOneRoomForTheirPaddings(String padding) {
+    int groups = 12;
+    startTiered(groups);
+    world.nodes().forEach(node -> node.disk().resize(DISK_BYTES));
+    world.nodes().forEach(node -> node.restartWith(config -> config));
+    await("a write", () -> call("SET first 1").equals("+OK"));
+    IntStream.rangeClosed(1, groups)
+        .forEach(group -> await("a write", () -> call("SET " + key(group) + " 1").equals("+OK")));
+
+    List<Supplier<String>> replies =
+        IntStream.rangeClosed(1, groups)
+            .mapToObj(group -> ask(router(2), padding.formatted(key(group)), null))
+            .toList();
+    awaitLong("replies", () -> replies.stream().allMatch(reply -> reply.get() != null));
+    replies.forEach(
+        reply -> assertTrue(reply.get().matches(":4000001|-(MISCONF|OOM) .*"), reply.get()));
+    check("FLUSHALL", "+OK");
+    await("room", () -> call("SET another value").equals("+OK"));
   }
 
   @ParameterizedTest

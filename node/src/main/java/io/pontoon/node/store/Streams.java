@@ -38,6 +38,11 @@ public final class Streams {
   /** The counted work of decoding an entry in its page. */
   private static final int STEPS_OF_ENTRY = 10;
 
+  /** From this length on, the few entries that a later trim leaves are below 2 % of a stream. */
+  private static final int LONG_STREAM = 1_000;
+
+  private static final int EXAMINED_EVERY = 16;
+
   static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
@@ -537,13 +542,20 @@ public final class Streams {
     return removable;
   }
 
-  /** Like {@link #wholeSteps}, for nodes that are also limited by their bytes. */
+  /**
+   * Like {@link #wholeSteps}, for nodes that are also limited by their bytes. Finding a node's end
+   * reads its entries, so a long stream of short ones is examined only at some lengths.
+   */
   public long wholeNodes(long count, long most) {
     long allowed = Math.min(count, most);
     if (allowed == 0 || allowed >= length()) {
       return Math.min(allowed, length());
     }
     StreamNodes nodes = nodes(added() - length());
+    boolean mayWait =
+        length() >= LONG_STREAM
+            && allowed < keyspace.encodings().streamNodeEntries()
+            && allowed % EXAMINED_EVERY != 0;
     long[] seen = {0};
     long[] removable = {0};
     visit(
@@ -551,7 +563,8 @@ public final class Streams {
         StreamId.MAX,
         entry -> {
           removable[0] = nodes.add(entry) ? seen[0] : removable[0];
-          return seen[0]++ < allowed;
+          boolean waits = mayWait && seen[0] == 0 && nodes.isShort();
+          return seen[0]++ < allowed && !waits;
         });
     keyspace.effort().spend(seen[0] * STEPS_OF_ENTRY);
     return removable[0];

@@ -73,6 +73,11 @@ public final class StreamNodes {
     return begins;
   }
 
+  /** Whether the present node has taken only a small part of its bytes so far. */
+  public boolean isShort() {
+    return bytes < bytesMax / 16;
+  }
+
   /**
    * An exact trim may have taken a part of the first node. The count of removed entries tells how
    * large a part only if entries of this size fill their nodes by count.

@@ -199,6 +199,20 @@ class GroupSettingsTest {
   }
 
   @Test
+  void aLongStreamIsTrimmedAtOnceIfItsEntriesAreLongAndSoonOtherwise() {
+    group.clusterVersion(ClusterVersion.STREAM_NODE_BYTES);
+    addLongEntries(1_003);
+    assertEquals(":3", group.write("xtrim k maxlen ~ 1000"));
+
+    // Such entries fill a node by its bytes after about 37.
+    for (int i = 0; i < 1_500; i++) {
+      group.write("xadd short maxlen ~ 1000 * f " + "v".repeat(100));
+      long length = Long.parseLong(group.read("xlen short").substring(1));
+      assertTrue(length >= Math.min(i + 1, 1_000) && length < 1_000 + 37 + 16, "" + length);
+    }
+  }
+
+  @Test
   void anUpgradeGivesGroupsTheNodeBytesThatWereSetBefore() {
     ClusterSettings all =
         settings.with(Map.of("stream-node-max-bytes", "0")).with(Map.of("lfu-log-factor", "5"));

@@ -97,7 +97,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
         transfer != null
             ? Stage.TRANSFER
             : first.numbered != null ? Stage.LEARN_REPLY : Stage.EXECUTE,
-        history.contended ? Order.ASCENDING : Order.LEADERLESS_FIRST);
+        history.contended ? Order.ASCENDING : Order.LARGEST_FIRST);
   }
 
   /** Whether the groups' replies make up one reply, which may then refer to them. */

@@ -91,6 +91,18 @@ public final class Endings {
     new Ending(abort, number, groups, null).send();
   }
 
+  /**
+   * Sends the group a request that only its leader answers, and that waits for no lock: the abort
+   * of a number that no attempt has. Returns false if the group's queue is full.
+   */
+  boolean probe(int group, ReplySink sink) {
+    GroupLink link = context.link(group);
+    long number = open();
+    Args name = name(number);
+    unsettled.remove(number);
+    return link != null && context.send(link, abort, false, name, sink);
+  }
+
   /** It is not known whether all groups have granted their parts: they are told to find out. */
   void resolve(long number, List<Integer> groups) {
     new Ending(resolve, number, groups, null).send();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -81,11 +82,10 @@ public final class PrepareRound {
     /** All groups are asked in parallel. Only the group with the highest ID may wait for locks. */
     PARALLEL,
     /**
-     * Like {@link #PARALLEL}, but groups without a leader are asked first, so that other groups
-     * hold no keys while a leader is missing. The largest parts also come first if they must be
-     * uploaded.
+     * Like {@link #PARALLEL}, but the largest parts come first if they must be uploaded, so that
+     * other groups hold no keys meanwhile.
      */
-    LEADERLESS_FIRST,
+    LARGEST_FIRST,
     /** The groups are asked one at a time, in ascending order of ID. All may wait for locks. */
     ASCENDING,
     /**
@@ -281,19 +281,37 @@ public final class PrepareRound {
     allGranted = granted;
     switch (how) {
       case ASCENDING -> groups.forEach(group -> waves.add(List.of(group)));
-      case LEADERLESS_FIRST -> {
+      case LARGEST_FIRST -> {
         int largest = groups.stream().mapToInt(owner::bytesFor).max().orElse(0);
         Predicate<Integer> isSlow =
-            group ->
-                context.isLeaderless(group)
-                    || (largest > ClientBatch.COMMAND_MAX && owner.bytesFor(group) > largest / 2);
+            group -> largest > ClientBatch.COMMAND_MAX && owner.bytesFor(group) > largest / 2;
         waves.add(groups.stream().filter(isSlow).toList());
         waves.add(groups.stream().filter(isSlow.negate()).toList());
       }
       case PARALLEL, NO_WAIT -> waves.add(groups);
     }
     waves.removeIf(List::isEmpty);
-    askNextWave();
+    if (holdsKeys() || groups.size() < 2 || groups.stream().noneMatch(context::isLeaderless)) {
+      askNextWave();
+    } else {
+      awaitLeaders(groups.stream().filter(context::isLeaderless).toList());
+    }
+  }
+
+  private void awaitLeaders(List<Integer> leaderless) {
+    Runnable answered =
+        () -> {
+          if (!isOver()) {
+            askNextWave();
+          }
+        };
+    BiConsumer<Integer, Veto> failed =
+        (group, veto) -> {
+          if (!isOver()) {
+            vetoed(group, veto);
+          }
+        };
+    new LeaderWait(endings, owner::timing, answered, failed).start(leaderless);
   }
 
   private void askNextWave() {
@@ -313,7 +331,7 @@ public final class PrepareRound {
 
   private boolean mayWait(int group) {
     return switch (order) {
-      case PARALLEL, LEADERLESS_FIRST -> group == known.lastKey();
+      case PARALLEL, LARGEST_FIRST -> group == known.lastKey();
       case ASCENDING -> true;
       case NO_WAIT -> false;
     };

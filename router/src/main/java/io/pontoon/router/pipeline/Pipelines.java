@@ -35,7 +35,6 @@ public final class Pipelines {
 
   private final RouterLoop loop;
   private final ClusterClient cluster;
-  private final FanOut fanOut;
   final TransactionCoordinator coordinator;
   private final RetryDriver<PlannedTransaction> planned;
   private final ReservedRuns reserved;
@@ -62,7 +61,6 @@ public final class Pipelines {
     this.planned = planned;
     this.loop = loop;
     this.cluster = loop.clusterClient();
-    this.fanOut = fanOut;
     this.coordinator = coordinator;
     this.reserved = new ReservedRuns(loop);
     this.held = new HeldReads(loop);

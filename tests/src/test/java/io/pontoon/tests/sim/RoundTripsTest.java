@@ -60,10 +60,10 @@ final class RoundTripsTest extends DistantScenario {
   }
 
   private void row(String name, DoubleSupplier operation, double... expected) {
-    operation.getAsDouble();
+    double _ = operation.getAsDouble(); // The first execution also opens sessions.
     pass(SECOND);
     double trips = operation.getAsDouble();
-    if (Math.abs(trips - expected[layout.ordinal()]) > TOLERANCE) {
+    if (Math.abs(trips - expected[List.of(Layout.values()).indexOf(layout)]) > TOLERANCE) {
       differences.add("%s: %.2f".formatted(name, trips));
     }
   }

@@ -75,10 +75,13 @@ class DataCheckTest {
       // releases them.
       int round = 0;
       boolean isOfOneMoment;
+      boolean isNeedleSynced = false;
       long before;
       do {
         assertTrue(round < 20, "a snapshot follows every needle");
-        for (int i = 0; i < 20_000 && files(wal, ".wal").size() < 4; i++) {
+        // A fourth file may start a snapshot, so every other round stops at three.
+        int wanted = 3 + round % 2;
+        for (int i = 0; i < 20_000 && files(wal, ".wal").size() < wanted; i++) {
           cluster.command("SET", "key" + i % 50, filler + i);
         }
         lastNeedle = NEEDLE + "last" + (char) ('a' + round);
@@ -87,18 +90,40 @@ class DataCheckTest {
           cluster.command("SET", "key" + i, filler + i);
           if (i == 15) {
             cluster.command("SET", "needle", lastNeedle);
+            isNeedleSynced = reachesLog(wal, lastNeedle);
           }
         }
+        // The node may be a lagging follower, and damage in its last write looks like a torn tail.
+        cluster.command("SET", "needle-end", "end of round " + round + ";");
+        isNeedleSynced &= reachesLog(wal, "end of round " + round + ";");
         // The node keeps running, so the copy could have the mark of a snapshot without its file.
         Path snapshots = cluster.directory(1).resolve("snapshots");
         List<Path> listed = files(snapshots, "");
         killed = copy(cluster.directory(1), shared.resolve("killed" + round++));
         isOfOneMoment = listed.equals(files(snapshots, ""));
       } while (!isOfOneMoment
+          || !isNeedleSynced
           || coveredIndex(killed) > before
           || files(killed.resolve("wal"), ".wal").size() < 3);
     }
     closed = config.get(NodeConfig.DATA_DIR);
+  }
+
+  /** Waits for the text in the log. A follower that gets a snapshot instead never writes it. */
+  private static boolean reachesLog(Path wal, String text) throws Exception {
+    for (int attempt = 0; attempt < 200; attempt++) {
+      for (Path file : files(wal, ".wal").reversed()) {
+        try {
+          if (find(Files.readAllBytes(file), text) >= 0) {
+            return true;
+          }
+        } catch (NoSuchFileException released) {
+          // A snapshot has covered this file.
+        }
+      }
+      Thread.sleep(20);
+    }
+    return false;
   }
 
   private static long coveredIndex(Path data) throws IOException {

@@ -71,6 +71,7 @@ class LoginsTest {
   @Test
   void anUnknownUserIsRefusedAsLateAsAWrongPassword() {
     RouterWorld world = new RouterWorld(WITH_PASSWORD);
+    world.pass(2); // A new router also delays refusals until its map is certain to be current.
     FrontClient unknown = world.client().send("AUTH nobody guess\r\n");
     FrontClient known = world.client().send("AUTH default guess\r\n");
     world.passMillis(99);

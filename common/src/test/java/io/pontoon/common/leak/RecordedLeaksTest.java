@@ -15,7 +15,12 @@ final class RecordedLeaksTest {
   @Test
   void aBufferThatIsNotReleasedIsReported() {
     leakOnPurpose();
-    List<String> reports = RecordedLeaks.take(report -> report.contains("leakOnPurpose"));
+    // Any thread that allocates a buffer may find the leak first, and then reports it a moment
+    // later.
+    List<String> reports = List.of();
+    for (int polls = 0; polls < 100 && reports.isEmpty(); polls++) {
+      reports = RecordedLeaks.take(report -> report.contains("leakOnPurpose"));
+    }
     assertEquals(1, reports.size(), "the JVM needs the options of the build");
     assertTrue(reports.getFirst().startsWith("ByteBuf was not released"), reports::toString);
   }

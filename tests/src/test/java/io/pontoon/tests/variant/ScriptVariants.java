@@ -25,8 +25,8 @@ final class ScriptVariants {
           Variant.of(
                   "a follower applies only the first write of a script's effects",
                   COMMANDS + "ReplayedScript.java",
-                  "commands.run(each);",
-                  "if (command == effects.from() + Long.BYTES) commands.run(each);",
+                  "scope.runCall(commands, each);",
+                  "if (command == effects.from() + Long.BYTES) scope.runCall(commands, each);",
                   10,
                   DIVERGED)
               .under("none", 3),

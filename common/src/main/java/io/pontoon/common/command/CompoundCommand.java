@@ -5,7 +5,6 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
-import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.command.wire.WriteNumber;

@@ -1,7 +1,7 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.BatchSize;

@@ -1,7 +1,7 @@
 package io.pontoon.node.replica.machine;
 
 import io.pontoon.common.codec.ByteReader;
-import io.pontoon.common.command.wire.Predecessor;
+import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.node.replica.batch.Sessions;

@@ -1,8 +1,8 @@
 package io.pontoon.router.cluster.group;
 
 import io.pontoon.common.codec.Varint;
+import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.metrics.RoundTime;

@@ -1,8 +1,8 @@
 package io.pontoon.router.cluster.group;
 
+import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
-import io.pontoon.common.command.wire.Predecessor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;

@@ -1,7 +1,6 @@
-package io.pontoon.common.command.wire;
+package io.pontoon.common.command;
 
-import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;

@@ -12,6 +12,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.check.CheckReport.Finding;
 import io.pontoon.node.check.CheckReport.GroupState;
 import io.pontoon.node.check.CheckReport.Severity;
+import io.pontoon.node.server.Await;
 import io.pontoon.node.server.Node;
 import io.pontoon.node.server.SmallCluster;
 import io.pontoon.node.snapshot.SnapshotFile;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +77,6 @@ class DataCheckTest {
       // releases them.
       int round = 0;
       boolean isOfOneMoment;
-      boolean isNeedleSynced = false;
       long before;
       do {
         assertTrue(round < 20, "a snapshot follows every needle");
@@ -90,40 +91,39 @@ class DataCheckTest {
           cluster.command("SET", "key" + i, filler + i);
           if (i == 15) {
             cluster.command("SET", "needle", lastNeedle);
-            isNeedleSynced = reachesLog(wal, lastNeedle);
+            Await.until("the needle is logged", 300, isLogged(wal, lastNeedle));
           }
         }
         // The node may be a lagging follower, and damage in its last write looks like a torn tail.
         cluster.command("SET", "needle-end", "end of round " + round + ";");
-        isNeedleSynced &= reachesLog(wal, "end of round " + round + ";");
+        Await.until("a later write is logged", 300, isLogged(wal, "end of round " + round + ";"));
         // The node keeps running, so the copy could have the mark of a snapshot without its file.
         Path snapshots = cluster.directory(1).resolve("snapshots");
         List<Path> listed = files(snapshots, "");
         killed = copy(cluster.directory(1), shared.resolve("killed" + round++));
         isOfOneMoment = listed.equals(files(snapshots, ""));
       } while (!isOfOneMoment
-          || !isNeedleSynced
           || coveredIndex(killed) > before
           || files(killed.resolve("wal"), ".wal").size() < 3);
     }
     closed = config.get(NodeConfig.DATA_DIR);
   }
 
-  /** Waits for the text in the log. A follower that gets a snapshot instead never writes it. */
-  private static boolean reachesLog(Path wal, String text) throws Exception {
-    for (int attempt = 0; attempt < 200; attempt++) {
-      for (Path file : files(wal, ".wal").reversed()) {
-        try {
+  private static BooleanSupplier isLogged(Path wal, String text) {
+    return () -> {
+      try {
+        for (Path file : files(wal, ".wal").reversed()) {
           if (find(Files.readAllBytes(file), text) >= 0) {
             return true;
           }
-        } catch (NoSuchFileException released) {
-          // A snapshot has covered this file.
         }
+        return false;
+      } catch (NoSuchFileException released) {
+        return false;
+      } catch (IOException e) {
+        throw new java.io.UncheckedIOException(e);
       }
-      Thread.sleep(20);
-    }
-    return false;
+    };
   }
 
   private static long coveredIndex(Path data) throws IOException {

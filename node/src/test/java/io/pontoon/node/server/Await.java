@@ -9,10 +9,10 @@ import java.util.function.BooleanSupplier;
 /**
  * Waits for what real nodes do in their own time: the patience bounds a hang and proves nothing.
  */
-final class Await {
+public final class Await {
   private Await() {}
 
-  static void until(String what, int seconds, BooleanSupplier condition)
+  public static void until(String what, int seconds, BooleanSupplier condition)
       throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (!condition.getAsBoolean()) {

@@ -45,15 +45,16 @@ public final class RoundTime {
 
   /** False if processors are the limit, so that larger batches gain more than earlier ones. */
   public boolean isSlow() {
-    return shortest() >= slowNanos;
+    return shortestNanos() >= slowNanos;
   }
 
   /** The time between two requests that overlap. */
   public long spacingNanos() {
-    return Math.max(SPACING_NANOS_MIN, shortest() / PARTS);
+    return Math.max(SPACING_NANOS_MIN, shortestNanos() / PARTS);
   }
 
-  private long shortest() {
+  /** The shortest recent round; 0 if there has been none. */
+  public long shortestNanos() {
     long shortest = Math.min(earlier, current);
     return shortest == Long.MAX_VALUE ? 0 : shortest;
   }

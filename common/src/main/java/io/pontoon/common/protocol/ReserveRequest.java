@@ -13,7 +13,9 @@ import org.jspecify.annotations.NullMarked;
  * Asks a leader to reserve keys in its memory until a given batch has been applied. It travels as
  * the payload of a {@link ClientBatch}: session (8 bytes), sequence number (8), whether the group
  * must know the session (1), then each key's slot (2) and access (4, see {@code KeyHashes}).
- * Without keys it cancels the session's reservation and gets no reply.
+ * Without keys it cancels the session's reservation and gets no reply. From cluster version 11 on,
+ * the third bit of the header's last byte keeps the session's reservations for earlier batches,
+ * which a request otherwise replaces.
  *
  * <p>From cluster version 10 on, the run's commands that may reach linked keys can follow the keys,
  * with their length (4) and number (4) at the end. The second bit of the header's last byte marks
@@ -32,6 +34,7 @@ public final class ReserveRequest {
   private static final int FLAGS = 2 * Long.BYTES;
   private static final int SESSION_IS_OPEN = 1;
   private static final int HAS_COMMANDS = 2;
+  private static final int KEEPS_EARLIER = 4;
   private static final int NAMES_COMMANDS = 0x8000;
   private static final int TRAILER = 2 * Integer.BYTES;
 
@@ -84,6 +87,16 @@ public final class ReserveRequest {
     bytes.put(FLAGS, (byte) (sessionIsOpen ? SESSION_IS_OPEN : 0));
   }
 
+  /** Leaves the session's reservations for lower sequence numbers in place. */
+  public void keepEarlier() {
+    bytes.put(FLAGS, (byte) (bytes.get(FLAGS) | KEEPS_EARLIER));
+  }
+
+  /** The request replaces the session's reservations from this sequence number on. */
+  public long replacesFrom() {
+    return (bytes.get(FLAGS) & KEEPS_EARLIER) == 0 ? 0 : seq();
+  }
+
   /** Adds a key. For {@code hasCommands}, see {@link #hasCommands}. */
   public void add(int slot, int access, boolean hasCommands) {
     makeRoom(KEY);
@@ -107,7 +120,7 @@ public final class ReserveRequest {
 
   /** Removes all keys and commands. */
   public void removeKeys() {
-    bytes.position(HEADER).put(FLAGS, (byte) (bytes.get(FLAGS) & SESSION_IS_OPEN));
+    bytes.position(HEADER).put(FLAGS, (byte) (bytes.get(FLAGS) & ~HAS_COMMANDS));
     keys = 0;
     commands = 0;
     added.truncate(0);

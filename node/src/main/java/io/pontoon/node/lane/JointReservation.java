@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class JointReservation {
-  private record Granted(Replica replica, long session) {}
+  private record Granted(Replica replica, ReserveRequest request) {}
 
   private final Lane lane;
   private final IntFunction<@Nullable Replica> serving;
@@ -54,7 +54,7 @@ final class JointReservation {
     if (isTaken) {
       router.tookJointRound(header.requestId());
     } else {
-      granted.forEach(each -> each.replica.runs().cancel(each.session));
+      granted.forEach(each -> each.replica.runs().cancel(each.request));
       for (int i = 0; i < batches; i++) {
         next(body);
         body.skipBytes(part.length());
@@ -75,7 +75,7 @@ final class JointReservation {
       return false;
     }
     lane.prepare(replica);
-    granted.add(new Granted(replica, request.session()));
+    granted.add(new Granted(replica, request));
     return replica.runs().reserveAll(request, part.epoch());
   }
 }

@@ -105,7 +105,7 @@ public final class RunOrder {
       origin.reply(Status.NOT_LEADER, replica.leaderNode());
       return;
     }
-    cancel(request.session());
+    cancel(request);
     if (request.keys() == 0) {
       return;
     }
@@ -128,14 +128,14 @@ public final class RunOrder {
             && grant(machine, request, epoch) == Status.OK
             && refused.length() == 0;
     if (!isGranted) {
-      cancel(request.session());
+      cancel(request);
     }
     return isGranted;
   }
 
-  /** Drops the session's reservation, unless its batch has arrived. */
-  public void cancel(long session) {
-    reservations().cancel(session);
+  /** Drops the reservations that a request replaces, unless their batches have arrived. */
+  public void cancel(ReserveRequest request) {
+    reservations().cancel(request);
   }
 
   /**
@@ -272,11 +272,17 @@ public final class RunOrder {
   private void propose(
       Reservations reservations, ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
     boolean awaited = batch.count() > 0 && reservations.awaits(batch.session(), batch.seq());
+    if (awaited && reservations.passesRefused(batch.session(), batch.seq())) {
+      body.skipBytes(batch.length());
+      reservations.awaitRetry(batch.session(), batch.seq());
+      replica.origin(batch, sink).reply(Status.BUSY, replica.leaderNode());
+      return;
+    }
     Status status = proposals.add(batch, body, sink);
     if (awaited && status == Status.OK) {
-      reservations.gathered(batch.session());
+      reservations.gathered(batch.session(), batch.seq());
     } else if (awaited && status == Status.BUSY) {
-      reservations.awaitRetry(batch.session());
+      reservations.awaitRetry(batch.session(), batch.seq());
       // Do not extend the reservation during a leadership handover, which would have to wait for
       // it.
       if (!host.isHandingOver(replica)) {

@@ -57,6 +57,10 @@ public final class Reservations {
       this.serial = serial;
       this.since = since;
     }
+
+    boolean isOpenFor(long session) {
+      return index == OPEN && request.session() == session;
+    }
   }
 
   /**
@@ -81,11 +85,12 @@ public final class Reservations {
       IntPredicate reachesOthers) {}
 
   /**
-   * Replaces the session's open reservation. Keys that another session has reserved, that are
-   * locked, or whose slot is not available are left out and passed to {@code refused}.
+   * Adds a reservation in place of those that it {@linkplain #cancel replaces}. Keys that another
+   * session has reserved, that are locked, or whose slot is not available are left out and passed
+   * to {@code refused}.
    */
   public void reserve(ReserveRequest request, Keys keys, long now, IntConsumer refused) {
-    cancel(request.session());
+    cancel(request);
     Reservation added = new Reservation(request, ++serials, now);
     boolean hasLinked = false;
     for (int i = 0; i < request.keys(); i++) {
@@ -106,8 +111,8 @@ public final class Reservations {
         refused.accept(access);
         continue;
       }
-      if (!isFree(access, keys)
-          || (isLinked && !isFree(link, keys))
+      if (!isFree(access, keys, request.session())
+          || (isLinked && !isFree(link, keys, request.session()))
           || !keys.isAvailable().test(slot)) {
         refused.accept(access);
         continue;
@@ -125,31 +130,38 @@ public final class Reservations {
     open++;
   }
 
-  private boolean isFree(int access, Keys keys) {
-    return !keys.locked().conflicts(access) && !isTaken(access);
+  private boolean isFree(int access, Keys keys, long session) {
+    return !keys.locked().conflicts(access) && !isTaken(access, session);
   }
 
-  private boolean isTaken(int access) {
+  /** The batches of one session keep their order, so its reservations may share keys. */
+  private boolean isTaken(int access, long session) {
     for (int i = 0; open > 0 && i < all.size(); i++) {
-      if (all.get(i).index == OPEN && all.get(i).keys.conflicts(access)) {
+      Reservation each = all.get(i);
+      if (each.index == OPEN && !each.isOpenFor(session) && each.keys.conflicts(access)) {
         return true;
       }
     }
     return false;
   }
 
-  /** Drops the session's open reservation, unless it {@link #awaitsRetry}. */
-  public void cancel(long session) {
-    int at = findOpen(session);
-    if (at >= 0 && !all.get(at).awaitsRetry) {
-      all.remove(at);
-      open--;
+  /** Drops the open reservations that a request replaces, unless they {@link #awaitsRetry}. */
+  public void cancel(ReserveRequest request) {
+    for (int i = all.size() - 1; open > 0 && i >= 0; i--) {
+      Reservation each = all.get(i);
+      if (each.isOpenFor(request.session())
+          && each.request.seq() >= request.replacesFrom()
+          && !each.awaitsRetry) {
+        all.remove(i);
+        open--;
+      }
     }
   }
 
+  /** The position of the session's oldest open reservation; -1 if it has none. */
   private int findOpen(long session) {
     for (int i = 0; open > 0 && i < all.size(); i++) {
-      if (all.get(i).index == OPEN && all.get(i).request.session() == session) {
+      if (all.get(i).isOpenFor(session)) {
         return i;
       }
     }
@@ -167,25 +179,26 @@ public final class Reservations {
     return at >= 0 && seq >= all.get(at).request.seq();
   }
 
-  /**
-   * Records that the batch which the session's reservation {@link #awaits} is in the next entry.
-   */
-  public void gathered(long session) {
-    all.get(findOpen(session)).index = GATHERED;
-    open--;
+  /** Records that a batch which the session's reservations {@link #awaits} is in the next entry. */
+  public void gathered(long session, long seq) {
+    while (awaits(session, seq)) {
+      all.get(findOpen(session)).index = GATHERED;
+      open--;
+    }
   }
 
-  /**
-   * Records that the batch which the session's reservation {@link #awaits} was refused and will be
-   * retried.
-   */
-  public void awaitRetry(long session) {
-    all.get(findOpen(session)).awaitsRetry = true;
+  /** Records that a batch which a reservation {@link #awaits} was refused and will be retried. */
+  public void awaitRetry(long session, long seq) {
+    for (Reservation each : all) {
+      each.awaitsRetry |= each.isOpenFor(session) && each.request.seq() <= seq;
+    }
   }
 
-  /** Restarts the timeout of the session's open reservation, because its router is alive. */
+  /** Restarts the timeouts of the session's open reservations, because its router is alive. */
   public void extend(long session, long now) {
-    all.get(findOpen(session)).since = now;
+    for (Reservation each : all) {
+      each.since = each.isOpenFor(session) ? now : each.since;
+    }
   }
 
   /**
@@ -195,6 +208,16 @@ public final class Reservations {
   public boolean awaitsRetry(long session) {
     int at = findOpen(session);
     return at >= 0 && all.get(at).awaitsRetry;
+  }
+
+  /**
+   * Whether a batch with a reservation of its own has passed an earlier one that was refused. It
+   * would meet a gap in its session, and lose its reservation without being executed.
+   */
+  public boolean passesRefused(long session, long seq) {
+    return awaitsRetry(session)
+        && all.get(findOpen(session)).request.seq() < seq
+        && all.stream().anyMatch(each -> each.isOpenFor(session) && each.request.seq() == seq);
   }
 
   public boolean hasGathered(long now) {

@@ -73,7 +73,7 @@ public final class ClusterClient implements NodeSender {
   private final GroupDemand demand;
   private final BatchSize batchSize = new BatchSize();
   private final int ownNode;
-  private final ReserveRound reserveRound;
+  private final ReserveRounds reserveRounds;
   private final RoutingMap current;
 
   /** Leader info that came before the map that has its group. */
@@ -126,7 +126,7 @@ public final class ClusterClient implements NodeSender {
                 new GroupLink(group, replicas, settings, this, randomness, meters));
     this.demand = new GroupDemand(nodes, groups, clock.monotonicNanos());
     this.ownNode = reading.node();
-    this.reserveRound = new ReserveRound(groups, nodes);
+    this.reserveRounds = new ReserveRounds(groups, nodes);
     this.reads = new FollowerReads(settings, reading, this, meters, readMeters, replySource);
     this.current = new RoutingMap(nodes, clock);
     this.admin = new ControlClient(current, nodes, settings, clock, wake);
@@ -219,8 +219,8 @@ public final class ClusterClient implements NodeSender {
   }
 
   /** Reserves keys for runs over several groups. */
-  public ReserveRound reserveRound() {
-    return reserveRound;
+  public ReserveRounds reserveRounds() {
+    return reserveRounds;
   }
 
   /** A group keeps the replies to these batches for clients. */
@@ -365,7 +365,7 @@ public final class ClusterClient implements NodeSender {
   /** Every few milliseconds. Returns whether anything waits. */
   public boolean onTimer(long now) {
     boolean waits = admin.onTimer(now) | reads.onTimer(now) | transfers.downloads.onTimer(now);
-    if (reserveRound.isOpen()) {
+    if (reserveRounds.isOpen()) {
       waits = true;
       wake.run();
     }
@@ -489,8 +489,8 @@ public final class ClusterClient implements NodeSender {
         link(batch.group()).heard(reply.index());
       }
       reads.onReply(node, batch.group(), batch.load(), reply, now);
-    } else if (ReserveRound.isOwn(batch.requestId())) {
-      reserveRound.onReply(node, batch.group(), reply);
+    } else if (ReserveRounds.isOwn(batch.requestId())) {
+      reserveRounds.onReply(node, batch.group(), reply);
     } else if (link != null) {
       link.onReply(node, reply, now);
     }
@@ -528,7 +528,7 @@ public final class ClusterClient implements NodeSender {
       link.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       GroupLink reserved = groups.findReserved(leaderInfo.group());
       if (reserved != null) {
-        reserveRound.onLeader(leaderInfo.group(), link.leader());
+        reserveRounds.onLeader(leaderInfo.group(), link.leader());
         reserved.onLeaderInfo(leaderInfo.term(), leaderInfo.leader(), clock.monotonicNanos());
       }
     } else if ((table() == null || leaderInfo.group() >= current.map().nextGroup())
@@ -549,7 +549,7 @@ public final class ClusterClient implements NodeSender {
     wake.run();
     suspect(node.node(), true);
     admin.onNodeDown(node.node());
-    reserveRound.onNodeDown(node.node());
+    reserveRounds.onNodeDown(node.node());
     reads.onNodeDown(node.node(), clock.monotonicNanos());
     transfers.onNodeDown(node.node());
     for (GroupLink link : groups.all()) {

@@ -6,7 +6,6 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.GroupLinks;
 import io.pontoon.router.cluster.reply.GroupReply;
@@ -18,16 +17,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves keys at the leaders of several groups, one round at a time for each loop. A round goes
- * through {@link #add}, {@link #send}, {@link #isAnswered}, commands on {@link #link}, and {@link
- * #finish}. If one lane leads all its groups, the commands are added at once and {@link
- * #sendJointly} takes the place of the request and its answer. Times are monotonic nanoseconds.
+ * Reserves keys at the leaders of several groups. A round goes through {@link #add}, {@link #send},
+ * {@link #isAnswered}, commands on {@link #link}, and {@link #finish}. If one lane leads all its
+ * groups, the commands are added at once and {@link #sendJointly} takes the place of the request
+ * and its answer. Times are monotonic nanoseconds.
  */
 @NullMarked
 public final class ReserveRound {
-  /** A bit that marks the request IDs of reservations. The IDs of batches stay below it. */
-  private static final long MARK = 1L << 62;
-
   /** A leader that has not answered within this time counts as having refused. */
   private static final long TIMEOUT_NANOS = 300_000_000;
 
@@ -37,15 +33,13 @@ public final class ReserveRound {
    */
   private static final long VALID_NANOS = 500_000_000;
 
-  /** A leader that has not answered a reservation request is not asked again for this long. */
-  private static final long SILENT_NANOS = 1_000_000_000;
-
+  private final ReserveRounds rounds;
   private final GroupLinks groups;
   private final NodeLinks nodes;
   private final List<Part> parts = new ArrayList<>();
-  private final JointRounds joint = new JointRounds();
+  private final JointRounds joint;
   private @Nullable Part[] byGroup = new Part[0];
-  private long requestId = MARK;
+  private long requestId;
   private long epoch;
   private long sentAt;
   private int awaited;
@@ -68,8 +62,6 @@ public final class ReserveRound {
     State state = State.IDLE;
     boolean asked;
     int node;
-    int silentNode;
-    long silentAt;
 
     Part(int group, GroupLink link) {
       this.group = group;
@@ -77,13 +69,11 @@ public final class ReserveRound {
     }
   }
 
-  ReserveRound(GroupLinks groups, NodeLinks nodes) {
-    this.groups = groups;
-    this.nodes = nodes;
-  }
-
-  static boolean isOwn(long requestId) {
-    return requestId >= MARK;
+  ReserveRound(ReserveRounds rounds) {
+    this.rounds = rounds;
+    this.groups = rounds.groups;
+    this.nodes = rounds.nodes;
+    this.joint = rounds.joint;
   }
 
   /**
@@ -101,8 +91,10 @@ public final class ReserveRound {
     }
     if (part.state == State.IDLE) {
       part.node = groups.find(group).leader();
-      boolean silent = part.node == part.silentNode && now - part.silentAt < SILENT_NANOS;
-      boolean ready = part.node != 0 && !silent && part.link.prepare(part.request, part.node);
+      boolean ready =
+          part.node != 0
+              && !rounds.isSilent(group, part.node, now)
+              && part.link.prepare(part.request, part.node, rounds.batchesBefore(this, group));
       part.state = ready ? State.COLLECTING : State.REFUSED;
       parts.add(part);
     }
@@ -130,7 +122,7 @@ public final class ReserveRound {
   /** Sends the requests; {@code slotsEpoch} is that of the map by which the keys were routed. */
   public void send(long slotsEpoch, long now) {
     joint.asked();
-    requestId++;
+    requestId = rounds.nextRequestId();
     epoch = slotsEpoch;
     sentAt = now;
     for (Part part : parts) {
@@ -139,23 +131,6 @@ public final class ReserveRound {
       part.state = sent ? State.AWAITED : State.REFUSED;
       awaited += sent ? 1 : 0;
     }
-  }
-
-  /** A number for the lane that leads a group; 0 if a joint round cannot go there now. */
-  public long laneOf(int group) {
-    GroupLink reserved = groups.findReserved(group);
-    NodeLink node = reserved == null ? null : nodes.find(groups.find(group).leader());
-    return node == null || node.lanes() == 0 || !reserved.mayJoinRound() || joint.isPaused()
-        ? 0
-        : (long) node.node() << Integer.SIZE | ClientPorts.lane(group, node.lanes());
-  }
-
-  /**
-   * The lane that has yet to accept or refuse earlier joint rounds; 0 if there is none. Until it
-   * has decided, new rounds may go only to that lane.
-   */
-  public long undecidedLane(long now) {
-    return joint.lane(now);
   }
 
   private @Nullable NodeLink nodeOf(long lane) {
@@ -196,7 +171,8 @@ public final class ReserveRound {
       return;
     }
     epoch = slotsEpoch;
-    node.beginJointRound(links.getFirst().group(), ++requestId, joint.last(), requests, batches);
+    requestId = rounds.nextRequestId();
+    node.beginJointRound(links.getFirst().group(), requestId, joint.last(), requests, batches);
     for (Part part : parts) {
       if (part.asked) {
         transmit(part);
@@ -214,8 +190,7 @@ public final class ReserveRound {
   }
 
   void onReply(int node, int group, GroupReply reply) {
-    joint.refused(reply.requestId());
-    Part part = group >= 0 && group < byGroup.length ? byGroup[group] : null;
+    Part part = find(group);
     if (part == null
         || part.state != State.AWAITED
         || part.node != node
@@ -224,6 +199,9 @@ public final class ReserveRound {
     }
     awaited--;
     part.state = reply.status() == Status.OK ? State.GRANTED : State.REFUSED;
+    if (reply.status() != Status.OK) {
+      rounds.dropAfter(this, group);
+    }
     if (reply.status() == Status.NO_SESSION) {
       part.link.sessionExpired();
     } else if (reply.status() == Status.OK) {
@@ -240,9 +218,35 @@ public final class ReserveRound {
     }
   }
 
+  private @Nullable Part find(int group) {
+    return group >= 0 && group < byGroup.length ? byGroup[group] : null;
+  }
+
+  /** Whether the round is expected to send a batch to the group. */
+  boolean holds(int group) {
+    Part part = find(group);
+    return part != null && (part.state == State.AWAITED || part.state == State.GRANTED);
+  }
+
+  void drop(int group) {
+    Part part = find(group);
+    if (part != null) {
+      refuse(part);
+    }
+  }
+
   /**
-   * Called when the connection to a node is lost. The node may be dead, and its reservations lost.
+   * Called before the commands are added. A batch with a higher sequence number than was named
+   * would end the reservations of later rounds early, so those are given up.
    */
+  public void checkOrder() {
+    for (Part part : parts) {
+      if (part.state == State.GRANTED && !part.link.isNext(part.request)) {
+        rounds.dropAfter(this, part.group);
+      }
+    }
+  }
+
   void onNodeDown(int node) {
     for (Part part : parts) {
       if (part.node == node) {
@@ -251,7 +255,6 @@ public final class ReserveRound {
     }
   }
 
-  /** Called when a group's leader has changed. */
   void onLeader(int group, int node) {
     for (Part part : parts) {
       if (part.group == group && part.node != node) {
@@ -271,11 +274,7 @@ public final class ReserveRound {
     part.state = State.REFUSED;
     part.request.removeKeys();
     transmit(part);
-  }
-
-  /** Whether a round has been sent and not finished. */
-  boolean isOpen() {
-    return !parts.isEmpty();
+    rounds.dropAfter(this, part.group);
   }
 
   /** Whether every leader has answered, or is late. */
@@ -283,8 +282,7 @@ public final class ReserveRound {
     if (now - sentAt > TIMEOUT_NANOS) {
       for (Part part : parts) {
         if (part.state == State.AWAITED) {
-          part.silentNode = part.node;
-          part.silentAt = now;
+          rounds.silent(part.group, part.node, now);
           refuse(part);
         } else if (now - sentAt > VALID_NANOS) {
           refuse(part);
@@ -343,5 +341,6 @@ public final class ReserveRound {
       part.reaching.clear();
     }
     parts.clear();
+    rounds.finished(this);
   }
 }

@@ -1,6 +1,5 @@
 package io.pontoon.router.dispatch;
 
-import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -16,14 +15,10 @@ import io.pontoon.router.command.plan.CommandPlanner;
 import io.pontoon.router.command.script.ScriptCommands;
 import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.dispatch.CommandPath.Fixed;
-import io.pontoon.router.dispatch.CommandPath.Planned;
-import io.pontoon.router.dispatch.CommandPath.Transaction;
 import io.pontoon.router.dispatch.PathChooser.Origin;
 import io.pontoon.router.pipeline.Pipelines;
-import io.pontoon.router.read.Level;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
-import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
@@ -137,7 +132,7 @@ final class GroupRouting implements Routing {
     CommandSpec spec = request.spec();
     RouteTable routes = routes();
     CommandPath path = paths.of(spec, request.args(), origin, routes);
-    Order order = order(request, path);
+    Order order = Order.of(spec, path, facts(request));
     if (order != Order.BY_PATH && spec.has(CommandSpec.Flag.READONLY)) {
       request.reply().level = request.session().consistency().level();
     }
@@ -146,63 +141,25 @@ final class GroupRouting implements Routing {
       case QUEUED -> pipelines.add(new KeyStep(request, path, routes, paths, runner));
       case AFTER_EARLIER -> request.afterEarlier(this::resume);
       case AT_ONCE -> run(request, path);
+      case BY_SESSION -> {
+        if (request.session().mustWait(spec)) {
+          request.afterEarlier(this::resume);
+        } else {
+          run(request, path);
+        }
+      }
     }
   }
 
-  /** How a command keeps its place among those of its client. */
-  private enum Order {
-    /**
-     * The code of the command's {@link CommandPath} keeps the order itself, by waiting for the
-     * earlier commands or by queuing the command.
-     */
-    BY_PATH,
-    /** The command is queued as a step of its connection's pipeline. */
-    QUEUED,
-    /** The connection is held until all earlier commands have their replies. */
-    AFTER_EARLIER,
-    /**
-     * The command is sent immediately. It is ordered only against other commands for the same
-     * group, by the order of that group's batches.
-     */
-    AT_ONCE
-  }
-
-  private Order order(Request request, CommandPath path) {
+  private Order.Facts facts(Request request) {
     ClientContext client = request.client();
-    CommandSpec spec = request.spec();
-    if (path == Fixed.HANDLER
-        || path == Fixed.SCRIPT
-        || (path instanceof Transaction transaction && !transaction.isByKeys())
-        || (path instanceof Planned && compound.is(spec))) {
-      return Order.BY_PATH;
-    } else if (path instanceof Planned || path.fallback() == Planned.LINKS) {
-      return Order.QUEUED; // only a pipeline stops the commands after a refused one
-    }
-    ClientSession session = request.session();
-    Level level = session.consistency().level();
-    boolean relaxed = session.takesReplica(spec) && level != Level.QUORUM;
-    boolean hasRuns = routes().map().version() >= ClusterVersion.RUNS;
-    // A command for several groups is queued even if the client does not ask for ordering. Outside
-    // the pipeline, it would block the connection until its reply arrives.
-    boolean keepsOrder =
-        client.hasQueued()
-            ? !relaxed || level != Level.ANY
-            : !relaxed && hasRuns && (client.keepsOrder() || KeyStep.spansGroups(path));
-    if (!keepsOrder) {
-      return session.mustWait(spec) ? Order.AFTER_EARLIER : Order.AT_ONCE;
-    }
-    boolean isStep =
-        hasRuns // otherwise queued steps would be sent one at a time
-            && spec.hasKeys()
-            && (!spec.isInternal() || compound.isTransaction(spec))
-            && path != Fixed.BLOCKING
-            && spec.across() != Across.PATTERNS
-            && request.reply().parts() == null
-            && !(relaxed && level == Level.ALL);
-    if (isStep) {
-      return Order.QUEUED;
-    }
-    return client.replies().isNext(request.reply().whole()) ? Order.AT_ONCE : Order.AFTER_EARLIER;
+    return new Order.Facts(
+        request.session().consistency().level(),
+        routes().map().version() >= ClusterVersion.RUNS,
+        client.keepsOrder(),
+        client.hasQueued(),
+        client.replies().isNext(request.reply().whole()),
+        request.reply().parts() != null);
   }
 
   /** Continues a command that has waited, during which slots may have moved. */

@@ -19,6 +19,8 @@ import io.pontoon.router.dispatch.CommandPath.Planned;
 import io.pontoon.router.dispatch.CommandPath.Transaction;
 import io.pontoon.router.dispatch.PathChooser.Origin;
 import io.pontoon.router.pipeline.Step;
+import io.pontoon.router.pipeline.StepTrait;
+import io.pontoon.router.pipeline.StepTraits;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.Request;
 import org.jspecify.annotations.NullMarked;
@@ -35,6 +37,8 @@ final class KeyStep extends Step {
   private final PathChooser paths;
   private final PathRunner runner;
   private final boolean mayReach;
+  private final boolean needsNoValues;
+  private final StepTraits ofCommand;
   private CommandPath path;
 
   /** The table by which {@link #path} was chosen. */
@@ -52,6 +56,8 @@ final class KeyStep extends Step {
     this.paths = paths;
     this.runner = runner;
     this.mayReach = path == Planned.LINKS || path.fallback() == Planned.LINKS;
+    this.needsNoValues = noCommandNeedsValues();
+    this.ofCommand = traitsOfCommand();
     if (path == Planned.LINKS) {
       fallBack();
     }
@@ -110,32 +116,28 @@ final class KeyStep extends Step {
     return super.take(from, offset, length);
   }
 
-  @Override
-  protected boolean isPlain() {
-    return true;
-  }
-
-  @Override
-  protected boolean isCertain() {
-    return KeyReach.STANDARD.isExact(request.spec(), request.args());
-  }
-
-  @Override
-  protected boolean mayReach() {
-    return mayReach;
-  }
-
   /**
-   * A read that may need linked keys must be the last step of its run. If the group refused the
-   * read, it would still execute the later steps.
+   * A read that may need linked keys ends its run. If the group refused the read, it would still
+   * execute the later steps.
    */
-  @Override
-  protected boolean endsRun() {
-    return mayReach && !request.spec().isWrite();
+  private StepTraits traitsOfCommand() {
+    CommandSpec spec = request.spec();
+    return StepTraits.of(spec)
+        .with(StepTrait.PLAIN, true)
+        .with(StepTrait.CERTAIN, KeyReach.STANDARD.isExact(spec, request.args()))
+        .with(StepTrait.REACHES_LINKS, mayReach)
+        .with(StepTrait.ENDS_RUN, mayReach && !spec.isWrite());
   }
 
   @Override
-  protected boolean isRead() {
+  protected StepTraits describe() {
+    return ofCommand
+        .with(StepTrait.READ, isRead())
+        .with(StepTrait.JOINS_TRANSACTION, needsNoValues && request.client().tracking() == null)
+        .with(StepTrait.JOINS_PLAN, mayBePlanned());
+  }
+
+  private boolean isRead() {
     return !request.spec().isWrite()
         && readsAtLeader()
         && (!spansGroups(path) || request.spec().across() == Across.SPLIT);
@@ -146,11 +148,8 @@ final class KeyStep extends Step {
     return level == Level.STRONG || level == Level.QUORUM;
   }
 
-  @Override
-  protected boolean mayJoin() {
-    if (request.client().tracking() != null) {
-      return false;
-    } else if (!COMPOUND.isTransaction(request.spec())) {
+  private boolean noCommandNeedsValues() {
+    if (!COMPOUND.isTransaction(request.spec())) {
       return needsNoValues(request.spec());
     }
     Args args = request.args();
@@ -162,8 +161,7 @@ final class KeyStep extends Step {
     return true;
   }
 
-  @Override
-  protected boolean mayBePlanned() {
+  private boolean mayBePlanned() {
     CommandSpec spec = request.spec();
     boolean isSuitable =
         mayReach

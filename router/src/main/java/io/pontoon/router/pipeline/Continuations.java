@@ -1,70 +1,35 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.BatchSize;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.GroupLink;
-import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyConsumer;
-import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.pipeline.RunPlan.Kind;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.scatter.FanOut;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Appends a connection's new steps to its run in flight while rounds are slow, so that they do not
- * wait for its replies. The result is that of one long run, which is sent in parts. Used on one
+ * wait for its replies. The result is that of one long run, which is sent in parts. Groups check
+ * the order of logged parts (see {@link OpenEnd}), and {@link ReadRun} that of reads. Used on one
  * loop.
- *
- * <p>A part of a run for one group names the last command of the part before it, and the group
- * executes it only if it has executed that command. A part of a {@link ReadRun} is checked by the
- * router.
  */
 @NullMarked
 final class Continuations {
   /** This also bounds the commands whose outcome is unknown when a group stops answering. */
-  private static final int PARTS_MAX = 2 * RoundTime.PARTS;
+  private static final int PARTS_MAX = 3 * RoundTime.PARTS;
 
-  private static final int FLAGS = CommandCodec.NO_WAIT | CommandCodec.FOLLOWS;
-
-  /** The steps behind the marker have the same outcome, and handle it. */
-  private static final ReplySink MARKER =
-      new ReplySink() {
-        @Override
-        public void onReply(byte[] from, int offset, int length) {}
-
-        @Override
-        public void onError(Failure failure) {}
-
-        @Override
-        public boolean isForClient() {
-          return false;
-        }
-
-        @Override
-        public ReplyConsumer consumer() {
-          return ReplyConsumer.IN_PLACE;
-        }
-      };
-
-  /** The last part of a run that can be continued. */
-  sealed interface Part {
-    RoundTime round();
-  }
-
-  private record Logged(GroupLink link, GroupLink.Position last) implements Part {
-    @Override
-    public RoundTime round() {
-      return link.writeRound();
-    }
-  }
-
-  private record Reads(ReadRun reads, RoundTime round) implements Part {}
+  /**
+   * For this many rounds after a connection's commands have overlapped in several groups, its runs
+   * reserve their keys even if they begin in one group. Only such a run can continue in others.
+   */
+  private static final int RESERVING_ROUNDS = 4;
 
   private final RouterLoop loop;
   private final ClusterClient cluster;
@@ -80,139 +45,179 @@ final class Continuations {
     this.fanOut = fanOut;
   }
 
-  /** Whether a run through this group's log would be worth continuing. */
-  boolean paysForWrites(Pipeline pipeline, int group) {
+  /** The round of a run that begins with this step; null unless the run is worth continuing. */
+  @Nullable RoundTime slowRound(Pipeline pipeline, Step first, Kind kind) {
+    int group = first.group == Step.SEVERAL ? cluster.table().owners()[0] : first.group;
     GroupLink link = cluster.link(group);
-    return link != null
-        && link.writeRound().isSlow()
-        && plan.preferredBytes == BatchSize.ANY
-        && isPermitted(pipeline);
+    if (link == null) {
+      return null;
+    }
+    RoundTime round = kind == Kind.READS ? link.readRound() : link.writeRound();
+    boolean pays =
+        round.isSlow()
+            && (kind == Kind.READS
+                ? pipeline.unorderedReads == 0
+                : plan.preferredBytes == BatchSize.ANY)
+            && cluster.table().map().version() >= ClusterVersion.CONTINUED_RUNS
+            && pipeline.client.tracking() == null
+            && !pipeline.client.state().trace;
+    return pays ? round : null;
   }
 
-  /** Whether a run of reads that begins with this step would be worth continuing. */
-  boolean paysForReads(Pipeline pipeline, Step first) {
-    RoundTime round = readRound(first);
-    return round != null && round.isSlow() && pipeline.unorderedReads == 0 && isPermitted(pipeline);
+  /** Whether the pipeline's next run should reserve its keys, although it is for one group. */
+  boolean expectsOtherGroups(Pipeline pipeline) {
+    return loop.now() - pipeline.reservesUntil < 0;
   }
 
-  private @Nullable RoundTime readRound(Step step) {
-    int[] groups = cluster.table().owners();
-    GroupLink link = cluster.link(step.group == Step.SEVERAL ? groups[0] : step.group);
-    return link == null ? null : link.readRound();
-  }
-
-  private boolean isPermitted(Pipeline pipeline) {
-    return cluster.table().map().version() >= ClusterVersion.CONTINUED_RUNS
-        && pipeline.client.tracking() == null
-        && !pipeline.client.state().trace;
-  }
-
-  /** Notes that a run's last step has just been added to the link, as an ordered command. */
-  void sentToLog(Run run, GroupLink link) {
-    Step last = run.steps().getLast();
-    last.endsPart = true;
-    boolean isOpen = !run.isClosed && last.mayBeContinued();
-    sent(run, isOpen ? new Logged(link, link.lastAdded()) : null);
-  }
-
-  /** Sends reads as a part of their run. */
-  void send(Run run, ReadRun reads) {
-    RoundTime round = readRound(run.steps().getLast());
-    boolean isOpen = round != null && paysForReads(run.pipeline, run.steps().getLast());
-    sent(run, round != null && isOpen ? new Reads(reads, round) : null);
-    reads.send(fanOut);
-  }
-
-  private void sent(Run run, @Nullable Part part) {
-    run.parts++;
-    run.lastPart = part;
-    // Steps that did not fit need only wait until this part's batch has left.
-    boolean isFull = run.count < run.pipeline.steps.size();
-    if (part != null) {
-      run.nextPartAt = loop.now() + (isFull ? 1 : part.round().spacingNanos());
-      if (isFull) {
-        retryLater(run);
-      }
+  /** Lets later steps join a run that is about to be sent, if that pays. */
+  void open(Run run, Kind kind) {
+    RoundTime round = slowRound(run.pipeline, run.steps().getFirst(), kind);
+    if (round != null) {
+      run.end = new OpenEnd(kind, round, loop.now());
+      partBegun(run, run.end);
     }
   }
 
-  private boolean isWhole(Step step) {
-    return step.bytes() <= cluster.large().largeFrom();
+  /** Sends the first part of a run of reads. */
+  void send(Run run, ReadRun reads) {
+    open(run, Kind.READS);
+    if (run.end != null) {
+      run.end.reads = reads;
+    }
+    reads.send(fanOut);
+  }
+
+  /** {@link ReservedRuns} spaces the parts of reserved runs, because they share its rounds. */
+  private void partBegun(Run run, OpenEnd end) {
+    // Steps that did not fit need only wait until this part's batch has left.
+    boolean isFull = run.count < run.pipeline.steps.size();
+    boolean isSpaced = !isFull && end.kind != Kind.RESERVED;
+    end.nextPartAt = loop.now() + (isSpaced ? end.round.spacingNanos() : 1);
+    if (isFull) {
+      retryLater(run, end);
+    }
+  }
+
+  private void retryLater(Run run, OpenEnd end) {
+    if (!end.hasTimer) {
+      end.hasTimer = true;
+      loop.later(
+          end.nextPartAt - loop.now(),
+          () -> {
+            end.hasTimer = false;
+            run.pipeline.schedule();
+          });
+    }
   }
 
   /** Sends the steps behind a run, now or after a timer, unless they must wait for its end. */
   void extend(Run run) {
     Pipeline pipeline = run.pipeline;
-    Part part = run.lastPart;
-    if (part == null || run.parts >= PARTS_MAX || !pipeline.mayContinue()) {
+    OpenEnd end = run.end;
+    if (end == null
+        || !pipeline.mayContinue()
+        || run.part - pipeline.steps.getFirst().part + 1 >= PARTS_MAX) {
       return;
     }
-    if (loop.now() - run.nextPartAt < 0) {
-      retryLater(run);
+    if (loop.now() - end.nextPartAt < 0) {
+      retryLater(run, end);
       return;
     }
     List<Step> behind = pipeline.steps.subList(run.count, pipeline.steps.size());
     Step last = run.steps().getLast();
-    if (last.done || last.request.reply().hasUnqueuedBefore(behind.getFirst().request.reply())) {
+    if (last.request.reply().hasUnqueuedBefore(behind.getFirst().request.reply())
+        || slowRound(pipeline, last, end.kind) == null
+        || !end.isHealthy()) {
       return;
     }
-    plan.choose(
-        behind, RunPlan.STEPS_MAX, cluster.table(), pipeline.client.areRepliesShort(), true);
-    Step[] next = behind.subList(0, plan.count).toArray(new Step[0]);
-    boolean areReads = plan.isOfReads(next[0]);
-    if (part instanceof Reads(ReadRun before, RoundTime _) && areReads) {
-      extendReads(run, before, next);
-    } else if (part instanceof Logged logged && plan.isForLogOf(last.group, next)) {
-      extendLog(run, logged, last, next);
-    } else if (!areReads) {
-      run.close(); // Only reads may still become part of another kind of run.
-    }
-  }
-
-  private void retryLater(Run run) {
-    if (!run.hasTimer) {
-      run.hasTimer = true;
-      loop.later(
-          run.nextPartAt - loop.now(),
-          () -> {
-            run.hasTimer = false;
-            pipelines.schedule(run.pipeline);
-          });
-    }
-  }
-
-  private void extendReads(Run run, ReadRun before, Step[] steps) {
-    if (steps.length <= run.pipeline.readLimit && paysForReads(run.pipeline, steps[0])) {
+    plan.route(behind, RunPlan.STEPS_MAX, cluster.table());
+    // Later in the round, reads are answered sooner if they wait and then skip the log.
+    boolean takesReads = loop.now() - end.wroteAt < end.round.shortestNanos() / 2;
+    int count =
+        plan.continuing(end.kind, last.group, pipeline.client.areRepliesShort(), takesReads);
+    Step[] steps = behind.subList(0, count).toArray(new Step[0]);
+    if (count == 0) {
+      cannotContinue(run, end, behind.getFirst());
+    } else if (append(run, end, steps)) {
       loop.counters().continuations.increment();
-      pipelines.coordinator.endings().sendCommits();
-      run.grow(steps, 1);
-      send(run, before.next(steps));
+      pipeline.linger.markShared();
     }
   }
 
-  private void extendLog(Run run, Logged before, Step last, Step[] steps) {
-    GroupLink link = before.link;
-    Predecessor predecessor = link.predecessor(before.last, last.isWrite());
-    if (predecessor == null || !paysForWrites(run.pipeline, link.group())) {
-      return;
+  private void cannotContinue(Run run, OpenEnd end, Step next) {
+    boolean isElsewhere = next.group != run.steps().getLast().group;
+    if (end.kind == Kind.GROUP && isElsewhere && plan.mayBeReserved()) {
+      crossed(run.pipeline, end);
     }
-    int bytes = CommandCodec.sizeBound(predecessor.args());
-    for (Step step : steps) {
-      bytes += step.bytes();
-      if (!isWhole(step) || !link.hasRoom(bytes)) {
-        return;
-      }
+    // Reads may still join together with a write that arrives behind them.
+    if (end.kind == Kind.READS || !next.is(StepTrait.READ)) {
+      run.close();
     }
-    loop.counters().continuations.increment();
+  }
+
+  private void crossed(Pipeline pipeline, OpenEnd end) {
+    pipeline.reservesUntil = loop.now() + RESERVING_ROUNDS * end.round.shortestNanos();
+  }
+
+  private boolean append(Run run, OpenEnd end, Step[] steps) {
+    if (end.reads != null) {
+      return appendReads(run, end, end.reads, steps);
+    } else if (Arrays.stream(steps).anyMatch(each -> each.bytes() > cluster.large().largeFrom())) {
+      return false;
+    } else if (!Arrays.stream(steps).allMatch(each -> each.is(StepTrait.READ))) {
+      end.wroteAt = loop.now();
+    }
+    return end.kind == Kind.GROUP ? appendToLog(run, end, steps) : appendReserved(run, end, steps);
+  }
+
+  private boolean appendReads(Run run, OpenEnd end, ReadRun before, Step[] steps) {
+    if (steps.length > run.pipeline.readLimit) {
+      return false;
+    }
+    pipelines.coordinator.endings().sendCommits();
+    run.grow(steps, 1);
+    ReadRun reads = before.next(steps);
+    end.reads = reads;
+    partBegun(run, end);
+    reads.send(fanOut);
+    return true;
+  }
+
+  private boolean appendToLog(Run run, OpenEnd end, Step[] steps) {
+    GroupLink link = cluster.link(steps[0].group);
+    int bytes = OpenEnd.MARKER_BYTES + Arrays.stream(steps).mapToInt(Step::bytes).sum();
+    if (link == null || !link.hasRoom(bytes)) {
+      return false;
+    }
     pipelines.coordinator.endings().sendCommits();
     link.keepTogether(bytes);
-    if (link.add(Predecessor.ROW.id(), FLAGS, true, null, predecessor.args(), MARKER, loop.now())) {
-      run.grow(steps, steps.length + 1);
-      for (Step step : steps) {
-        step.send(link, FLAGS, false);
-      }
-      sentToLog(run, link);
-      run.landed();
+    if (!end.addMarker(link, false, loop.now())) {
+      return false;
     }
+    run.grow(steps, steps.length + 1);
+    for (Step step : steps) {
+      step.send(link, CommandCodec.NO_WAIT | CommandCodec.FOLLOWS, false);
+    }
+    partBegun(run, end);
+    run.sent(steps[steps.length - 1], link);
+    run.landed();
+    return true;
+  }
+
+  private boolean appendReserved(Run run, OpenEnd end, Step[] steps) {
+    int group = run.steps().getLast().group;
+    if (Arrays.stream(steps).anyMatch(each -> each.group != group)
+        || (run.part == 0 && run.steps().stream().anyMatch(each -> each.group != group))) {
+      crossed(run.pipeline, end);
+    } else if (!expectsOtherGroups(run.pipeline)) {
+      run.close(); // A run for one group needs no reservations.
+      return false;
+    }
+    pipelines.coordinator.endings().sendCommits();
+    if (!pipelines.reserveBehind(run, List.of(steps))) {
+      return false;
+    }
+    partBegun(run, end);
+    return true;
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.request.RouterLoop;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,10 @@ final class Linger {
     this.timedOut = timedOut;
   }
 
+  void markShared() {
+    isShared = true;
+  }
+
   boolean isShared() {
     return isShared;
   }
@@ -90,12 +95,14 @@ final class Linger {
   /**
    * Whether sending an extra run would cost less than waiting for more callers. Log entries for the
    * groups of one node share network frames and disk syncs, so waiting pays only if there are many
-   * such groups.
+   * such groups, or if a caller that misses a run waits for a slow round.
    */
   private boolean isCheap(Run ended) {
     RouteTable routes = loop.clusterClient().table();
+    GroupLink link = loop.clusterClient().link(routes.owners()[0]);
     return (ended.isJoint || (ended.isTransaction && routes.hasPackedLeaders()))
-        && routes.owners().length <= PACKED_GROUPS_MAX;
+        && routes.owners().length <= PACKED_GROUPS_MAX
+        && (link == null || !link.writeRound().isSlow());
   }
 
   /**

@@ -56,6 +56,9 @@ final class Pipeline implements CommandQueue {
   /** For so many runs, reads are not continued, because that has made some repeat. */
   int unorderedReads;
 
+  /** Until this time, runs reserve their keys so that they can continue in any group. */
+  long reservesUntil;
+
   /** The groups at which commands have timed out since the pipeline was last empty. */
   private final BitSet silent = new BitSet(0);
 
@@ -70,6 +73,7 @@ final class Pipeline implements CommandQueue {
   Pipeline(Pipelines pipelines, ClientContext client) {
     this.pipelines = pipelines;
     this.client = client;
+    this.reservesUntil = client.loop().now();
     this.linger = new Linger(client.loop(), () -> pipelines.schedule(this));
   }
 
@@ -81,7 +85,7 @@ final class Pipeline implements CommandQueue {
     step.pipeline = this;
     steps.add(step);
     count(step, 1);
-    if (run == null || run.lastPart != null) {
+    if (run == null || run.isOpen()) {
       pipelines.schedule(this);
     }
   }
@@ -189,6 +193,7 @@ final class Pipeline implements CommandQueue {
     Run begun = new Run(this, count, replies);
     for (int i = 0; i < count; i++) {
       steps.get(i).run = begun;
+      steps.get(i).part = 0;
     }
     run = begun;
     mayReserve = true;
@@ -214,7 +219,7 @@ final class Pipeline implements CommandQueue {
 
   /** Returns the run in flight, after removing its answered steps if it may be continued. */
   @Nullable Run trimmedRun() {
-    if (run != null && run.lastPart != null) {
+    if (run != null && run.isOpen()) {
       int answered = 0;
       while (answered < run.count - 1 && steps.get(answered).done) {
         answered++;
@@ -228,6 +233,7 @@ final class Pipeline implements CommandQueue {
   /** Whether steps wait behind the run in flight, and the connection's state lets them join it. */
   boolean mayContinue() {
     return run != null
+        && run.isOpen()
         && run.count < steps.size()
         && retry == null
         && !hasTimedOut

@@ -126,16 +126,21 @@ public final class Pipelines {
       return;
     }
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
-    if (limit == 1 && steps.getFirst().isPlain() && !steps.getFirst().needsPlan()) {
-      steps.getFirst().group = steps.getFirst().route(cluster.table()); // for timeouts
-      endFullBatch(steps.getFirst().group);
+    boolean reserves = pipeline.mayReserve && continuations.expectsOtherGroups(pipeline);
+    Step first = steps.getFirst();
+    if (limit == 1 && !reserves && first.is(StepTrait.PLAIN) && !first.needsPlan()) {
+      first.group = first.route(cluster.table()); // for timeouts
+      endFullBatch(first.group);
       alone(pipeline);
       return;
     }
-    boolean shortReplies = pipeline.client.areRepliesShort();
-    plan.choose(steps, limit, cluster.table(), shortReplies, pipeline.mayReserve);
+    plan.route(steps, limit, cluster.table());
+    plan.choose(pipeline.client.areRepliesShort(), pipeline.mayReserve);
     observe(pipeline);
-    endFullBatch(steps.getFirst().group);
+    endFullBatch(first.group);
+    if (reserves && continuations.slowRound(pipeline, first, RunPlan.Kind.RESERVED) != null) {
+      plan.preferReserved();
+    }
     switch (plan.kind) {
       case ALONE -> alone(pipeline);
       case READS -> read(pipeline, Math.min(plan.count, pipeline.readLimit));
@@ -160,21 +165,25 @@ public final class Pipelines {
    */
   private void alone(Pipeline pipeline) {
     Step step = pipeline.steps.getFirst();
-    if (step.group > 0 && step.mayReach() && step.isRead() && runLimit(pipeline) > 1) {
+    if (step.group > 0
+        && step.is(StepTrait.REACHES_LINKS)
+        && step.is(StepTrait.READ)
+        && runLimit(pipeline) > 1) {
       read(pipeline, 1);
     } else if (step.group > 0
-        && step.isPlain()
-        && step.isRead()
+        && step.is(StepTrait.PLAIN)
+        && step.is(StepTrait.READ)
         && !step.goesAlone
         && headFlags(pipeline) == 0
-        && continuations.paysForReads(pipeline, step)) {
+        && continuations.slowRound(pipeline, step, RunPlan.Kind.READS) != null) {
       read(pipeline, 1);
     } else if (step.group > 0
-        && step.isPlain()
+        && step.is(StepTrait.PLAIN)
         && !step.goesAlone
         && (step.request.spec().isWrite()
-            ? headFlags(pipeline) != 0 || continuations.paysForWrites(pipeline, step.group)
-            : step.isRead() && headFlags(pipeline) != 0)) {
+            ? headFlags(pipeline) != 0
+                || continuations.slowRound(pipeline, step, RunPlan.Kind.GROUP) != null
+            : step.is(StepTrait.READ) && headFlags(pipeline) != 0)) {
       toGroup(pipeline, 1);
     } else {
       pipeline.takeFirst().runAlone();
@@ -212,7 +221,7 @@ public final class Pipelines {
     UsageObserver usage = loop.usage();
     usage.beginPipeline();
     for (Step step : steps) {
-      if (!step.isPlain()) {
+      if (!step.is(StepTrait.PLAIN)) {
         return;
       }
       usage.addToPipeline(step.request.spec(), step.request.args());
@@ -235,20 +244,55 @@ public final class Pipelines {
       return RunPlan.STEPS_MAX;
     }
     int reads = 0;
-    while (reads < pipeline.steps.size() && pipeline.steps.get(reads).isRead()) {
+    while (reads < pipeline.steps.size() && pipeline.steps.get(reads).is(StepTrait.READ)) {
       reads++;
     }
     return Math.max(1, reads);
   }
 
   private void reserve(Pipeline pipeline, int count, long now) {
-    if (!reserved.hasRoom(pipeline, count, now)) {
-      pipeline.scheduled = true;
-      unreserved.add(pipeline);
-    } else if (!reserved.add(pipeline, count, now)) {
+    List<Step> steps = pipeline.steps.subList(0, count);
+    if (!hasRoomToReserve(pipeline, steps)) {
+      return;
+    }
+    // A single step is worth a reservation only if others are expected to follow it.
+    int admitted = reserved.admitted(steps, now);
+    if (admitted < Math.min(2, count)) {
       pipeline.mayReserve = false;
       begin(pipeline, now);
+      return;
     }
+    Run run = pipeline.begin(admitted, 1);
+    continuations.open(run, RunPlan.Kind.RESERVED);
+    if (run.end == null) {
+      pipeline.linger.sent(pipeline.steps.size());
+    }
+    reserved.add(run, admitted, mayBeJoint(pipeline));
+  }
+
+  /** Appends steps to a reserved run, as far as their leaders can take part in the next round. */
+  boolean reserveBehind(Run run, List<Step> steps) {
+    int admitted = hasRoomToReserve(run.pipeline, steps) ? reserved.admitted(steps, loop.now()) : 0;
+    if (admitted > 0) {
+      run.grow(steps.subList(0, admitted).toArray(new Step[0]), 1);
+      reserved.add(run, admitted, mayBeJoint(run.pipeline));
+    }
+    return admitted > 0;
+  }
+
+  /** A joint round would delay the next part, if that needs another lane. */
+  private boolean mayBeJoint(Pipeline pipeline) {
+    return !continuations.expectsOtherGroups(pipeline) || reserved.hasOneLane();
+  }
+
+  /** If the next round has no room for the steps, the pipeline is examined again when it has. */
+  private boolean hasRoomToReserve(Pipeline pipeline, List<Step> steps) {
+    boolean hasRoom = reserved.hasRoom(steps, mayBeJoint(pipeline), loop.now());
+    if (!hasRoom) {
+      pipeline.scheduled = true;
+      unreserved.add(pipeline);
+    }
+    return hasRoom;
   }
 
   /**
@@ -269,8 +313,9 @@ public final class Pipelines {
     } else {
       sendTogether(run, link, flags);
     }
-    if ((count > 1 || first.isWrite()) && continuations.paysForWrites(pipeline, link.group())) {
-      continuations.sentToLog(run, link);
+    if ((count > 1 || first.isWrite()) && !run.isClosed) {
+      continuations.open(run, RunPlan.Kind.GROUP);
+      run.sent(run.steps().getLast(), link);
     }
     run.landed();
   }

@@ -146,7 +146,9 @@ final class ReadRun {
       Request request = read.step.request;
       // Not for a client with CLIENT TRACKING, which would get invalidations for linked keys that
       // it has never named.
-      if (linked == null && read.step.mayReach() && pipeline.client.tracking() == null) {
+      if (linked == null
+          && read.step.is(StepTrait.REACHES_LINKS)
+          && pipeline.client.tracking() == null) {
         linked = new LinkedReads(pipeline.client.clusterClient());
       }
       if (read.step.group == Step.SEVERAL) {
@@ -165,7 +167,7 @@ final class ReadRun {
   private void arrived(Read read, State state, byte[] from, int offset, int length) {
     ReplySource source = pipeline.client.clusterClient().replySource();
     read.index = source.isNow() && source.group() == read.step.group ? source.index() : -1;
-    if (!read.step.mayReach()
+    if (!read.step.is(StepTrait.REACHES_LINKS)
         || !(Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys refusal)) {
       completed(read, state, from, offset, length);
     } else if (linked == null || read.place >= valid) {
@@ -213,7 +215,7 @@ final class ReadRun {
     if (later != null) {
       later.follow(this);
     }
-    run.partLanded();
+    run.landed();
     return later;
   }
 

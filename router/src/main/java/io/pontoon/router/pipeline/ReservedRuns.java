@@ -8,10 +8,13 @@ import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.link.LinkedCommands;
+import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReserveRound;
+import io.pontoon.router.cluster.ReserveRounds;
+import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
@@ -22,12 +25,14 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The runs of one loop that write to several groups. A run's keys are reserved at all leaders
  * before any of its commands is sent. So once a later write of the run is visible, any command on
  * the key of an earlier write waits for that earlier write. A run is cut before the first step
- * whose keys were not reserved. The runs of many connections share one {@link ReserveRound}.
+ * whose keys were not reserved. The runs of many connections share one {@link ReserveRound}. While
+ * replication is slow, several rounds overlap, and each may carry a further part of a run.
  *
  * <p>If one lane leads all groups of a round, the round is <i>joint</i>: keys and commands travel
  * in one message, and the lane accepts or refuses the entire message.
@@ -51,8 +56,7 @@ final class ReservedRuns {
 
   private final RouterLoop loop;
   private final ClusterClient cluster;
-  private final ReserveRound round;
-  private final List<Run> runs = new ArrayList<>();
+  private final ReserveRounds rounds;
   private final CompoundCommand compound = new CompoundCommand(CommandTable.standard());
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
@@ -60,24 +64,16 @@ final class ReservedRuns {
   /** The groups that have received a step of the run that is being sent. */
   private final BitSet begun = new BitSet();
 
-  private int bytes;
-  private long epoch;
-  private boolean isSent;
+  /** Null unless a round is being collected, which lasts for one tick. */
+  private @Nullable Round next;
 
-  /**
-   * Whether the round being collected may use the features of {@link
-   * ClusterVersion#RESERVED_NAMES}.
-   */
-  private boolean byName;
+  /** The rounds that await their leaders' answers, oldest first. */
+  private final ArrayDeque<Round> asked = new ArrayDeque<>();
 
-  /**
-   * Whether the round being collected may use the features of {@link
-   * ClusterVersion#RESERVED_LINKS}.
-   */
-  private boolean namesLinks;
+  /** The time between two rounds that overlap; 0 unless the latest round was a slow one. */
+  private long spacing;
 
-  /** The lane that leads all groups of the collected runs; 0 if there is no such lane. */
-  private long lane;
+  private long begunAt;
 
   /**
    * Whether a run is waiting because it cannot join the lane of the joint rounds in flight. The run
@@ -88,63 +84,108 @@ final class ReservedRuns {
   /** The rounds whose commands have been sent, oldest first. */
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
-  private boolean timerArmed;
+  private long wakeAt;
 
   /** A round whose commands have been sent. */
   static final class Sent {
     final long at;
 
-    /** How many runs of this round have not ended. */
-    int runs;
+    /** How many steps of this round have no result. */
+    int steps;
 
     Sent(long at) {
       this.at = at;
     }
   }
 
+  /** So many consecutive steps of a run, which follow those of its earlier parts. */
+  private record Part(Run run, int steps) {}
+
+  /** A round whose commands have not been sent. */
+  private static final class Round {
+    final ReserveRound keys;
+    final List<Part> parts = new ArrayList<>();
+    final long epoch;
+
+    /** The cluster version, which decides how keys are named. */
+    final int version;
+
+    int bytes;
+
+    /** The lane that leads all groups of the parts; 0 if the round cannot be joint. */
+    long lane;
+
+    Round(ReserveRound keys, RouteTable routes) {
+      this.keys = keys;
+      this.epoch = routes.slotsEpoch();
+      this.version = routes.map().version();
+    }
+
+    boolean namesLinks() {
+      return version >= ClusterVersion.RESERVED_LINKS;
+    }
+  }
+
   ReservedRuns(RouterLoop loop) {
     this.loop = loop;
     this.cluster = loop.clusterClient();
-    this.round = cluster.reserveRound();
+    this.rounds = cluster.reserveRounds();
+    this.wakeAt = loop.now();
   }
 
   /** Whether the next round takes another run. */
   boolean hasRoom(long now) {
-    isDraining = isDraining && round.undecidedLane(now) != 0;
-    if (isSent || bytes > Math.min(BYTES_MAX, cluster.batchSize().bytes(now) / 2)) {
+    isDraining = isDraining && rounds.undecidedLane(now) != 0;
+    if (next != null && next.bytes > Math.min(BYTES_MAX, cluster.batchSize().bytes(now) / 2)) {
+      loop.wake();
       return false;
+    } else if (!asked.isEmpty() && (spacing == 0 || hasOneLane() || !mayOverlap())) {
+      return false; // With one lane, joint rounds can resume only after these have been sent.
     }
-    sent.removeIf(each -> each.runs == 0 || now - each.at >= ROUND_NANOS);
-    if (isDraining || sent.size() >= ROUNDS_MAX) {
-      wakeLater();
+    sent.removeIf(each -> each.steps == 0 || now - each.at >= ROUND_NANOS);
+    boolean isBusy = !asked.isEmpty() || sent.size() >= ROUNDS_MAX;
+    if (isDraining || (isBusy && spacing == 0)) {
+      wakeIn(ROUND_NANOS, now);
+      return false;
+    } else if (isBusy && now - begunAt < spacing) {
+      wakeIn(begunAt + spacing - now, now);
       return false;
     }
     return true;
   }
 
+  private boolean mayOverlap() {
+    return asked.size() < RoundTime.PARTS
+        && cluster.table().map().version() >= ClusterVersion.CONTINUED_RUNS;
+  }
+
+  /** Whether one lane is meant to lead all groups. */
+  boolean hasOneLane() {
+    return rounds.hasOneLane(cluster.table());
+  }
+
   /**
-   * Whether the round has room for the next {@code count} steps. While a lane has yet to accept or
-   * refuse a joint round, only steps for that lane are admitted. If the lane refused the joint
-   * round, later batches for the same groups would follow a gap in the sequence numbers.
+   * Whether the round has room for these steps. While a lane has yet to accept or refuse a joint
+   * round, only steps for that lane are admitted. If the lane refused the joint round, later
+   * batches for the same groups would follow a gap in the sequence numbers.
    */
-  boolean hasRoom(Pipeline pipeline, int count, long now) {
+  boolean hasRoom(List<Step> steps, boolean mayBeJoint, long now) {
     if (!hasRoom(now)) {
       return false;
     }
-    long undecided = round.undecidedLane(now);
-    isDraining = undecided != 0 && laneOf(pipeline.steps, count) != undecided;
+    long undecided = rounds.undecidedLane(now);
+    isDraining = undecided != 0 && (!mayBeJoint || laneOf(steps) != undecided);
     if (isDraining) {
-      wakeLater();
+      wakeIn(ROUND_NANOS, now);
     }
     return !isDraining;
   }
 
-  private long laneOf(List<Step> steps, int count) {
+  private long laneOf(List<Step> steps) {
     long common = 0;
-    for (int i = 0; i < count; i++) {
-      Step step = steps.get(i);
-      if (!step.mayFollowRun()) {
-        long its = round.laneOf(step.group);
+    for (Step step : steps) {
+      if (!step.is(StepTrait.FOLLOWS_RUN)) {
+        long its = rounds.laneOf(step.group);
         if (its == 0 || (common != 0 && its != common)) {
           return 0;
         }
@@ -154,45 +195,54 @@ final class ReservedRuns {
     return common;
   }
 
-  private void wakeLater() {
-    if (!timerArmed) {
-      timerArmed = true;
-      loop.later(ROUND_NANOS, () -> timerArmed = false);
+  private void wakeIn(long nanos, long now) {
+    if (wakeAt - now <= 0 || wakeAt - now > nanos) {
+      wakeAt = now + nanos;
+      loop.later(nanos, () -> {});
     }
   }
 
-  /**
-   * Adds up to {@code count} steps to the next round. Returns false, and adds nothing, unless the
-   * leaders of at least the first two steps can take part in the round.
-   */
-  boolean add(Pipeline pipeline, int count, long now) {
-    List<Step> steps = pipeline.steps;
+  private Round next() {
+    if (next == null) {
+      next = new Round(rounds.begin(), cluster.table());
+    }
+    return next;
+  }
+
+  /** Returns for how many of the first steps the leaders can take part in the next round. */
+  int admitted(List<Step> steps, long now) {
+    ReserveRound round = next().keys;
     int admitted = 0;
-    while (admitted < count && admits(steps.get(admitted), now)) {
+    for (Step step : steps) {
+      if (!step.is(StepTrait.FOLLOWS_RUN) && !round.admits(step.group, now)) {
+        break;
+      }
       admitted++;
     }
-    if (admitted < 2) {
-      return false;
-    }
-    long its = laneOf(steps, admitted);
-    lane = runs.isEmpty() || its == lane ? its : 0;
+    return admitted;
+  }
+
+  /** Adds the last {@code count} steps of a run to the next round; they were {@link #admitted}. */
+  void add(Run run, int count, boolean mayBeJoint) {
+    Round round = next();
+    List<Step> steps = run.steps().subList(run.count - count, run.count);
+    long its = mayBeJoint ? laneOf(steps) : 0;
+    round.lane = round.parts.isEmpty() || its == round.lane ? its : 0;
     RouteTable routes = cluster.table();
-    if (runs.isEmpty()) {
-      byName = routes.map().version() >= ClusterVersion.RESERVED_NAMES;
-      namesLinks = routes.map().version() >= ClusterVersion.RESERVED_LINKS;
-    }
-    for (int i = 0; i < admitted; i++) {
-      Step step = steps.get(i);
+    for (Step step : steps) {
       Request keys = step.keys();
-      boolean hasCommands = namesLinks && addCommands(step.group, keys.spec(), keys.args());
-      for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
-        round.add(step.group, cursor.slot(routes.rules()), access(step, keys.args()), hasCommands);
+      boolean follows = step.is(StepTrait.FOLLOWS_RUN);
+      boolean hasCommands = round.namesLinks() && addCommands(step.group, keys.spec(), keys.args());
+      for (cursor.reset(keys.spec(), keys.args()); !follows && cursor.next(); ) {
+        int access = access(round, step, keys.args());
+        round.keys.add(step.group, cursor.slot(routes.rules()), access, hasCommands);
       }
-      bytes += step.bytes();
+      round.bytes += step.bytes();
     }
-    pipeline.linger.sent(steps.size());
-    runs.add(pipeline.begin(admitted, 1));
-    return true;
+    round.bytes +=
+        run.part == 0 ? 0 : OpenEnd.MARKER_BYTES * Math.min(count, routes.groups().length);
+    round.parts.add(new Part(run, count));
+    run.unsent += count;
   }
 
   /**
@@ -212,7 +262,7 @@ final class ReservedRuns {
       }
       return areKnown;
     } else if (LinkedCommands.mayReach(spec, args)) {
-      round.add(group, spec, args);
+      next().keys.add(group, spec, args);
     }
     return namesItsKeys(spec);
   }
@@ -221,120 +271,124 @@ final class ReservedRuns {
     return spec.has(Trait.NAMED_KEYS) || !spec.hasKeys();
   }
 
-  private boolean admits(Step step, long now) {
-    return step.mayFollowRun() || round.admits(step.group, now);
-  }
-
-  private int access(Step step, Args args) {
+  private int access(Round round, Step step, Args args) {
     int key = cursor.index();
-    return byName
-        ? KeyHashes.accessByName(
-            crc, args.array(), args.offset(key), args.length(key), !step.isRead())
-        : KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), !step.isRead());
+    boolean writes = !step.is(StepTrait.READ);
+    return round.version >= ClusterVersion.RESERVED_NAMES
+        ? KeyHashes.accessByName(crc, args.array(), args.offset(key), args.length(key), writes)
+        : KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), writes);
   }
 
-  /** Asks the leaders for the keys of the runs that were added, unless a round is in flight. */
+  /** Asks the leaders for the keys of the runs that were added in this tick. */
   void reserve(long now) {
-    if (isSent) {
+    Round round = next;
+    next = null;
+    if (round == null) {
+      return;
+    } else if (round.parts.isEmpty()) {
+      round.keys.finish(now);
       return;
     }
-    if (runs.isEmpty()) {
-      round.finish(now);
-      return;
-    }
-    epoch = cluster.table().slotsEpoch();
-    if (lane != 0 && round.fitsFrame(lane, bytes)) {
-      sendAll(now, run -> run.count);
-      runs.forEach(run -> run.isJoint = true);
-      round.sendJointly(lane, epoch, now);
-      finish(now);
-      return;
-    }
-    if (round.undecidedLane(now) != 0) {
-      sendAll(now, _ -> 0);
-      finish(now);
-      return;
-    }
-    isSent = true;
-    round.send(epoch, now);
-    if (round.isAnswered(now)) {
-      loop.wake(); // no leader was asked
+    begunAt = now;
+    OpenEnd end = round.parts.getFirst().run.end;
+    spacing = end == null ? 0 : end.round.spacingNanos();
+    if (round.lane != 0 && asked.isEmpty() && round.keys.fitsFrame(round.lane, round.bytes)) {
+      round.parts.forEach(part -> part.run.isJoint = true);
+      sendAll(round, now, List::size);
+      round.keys.sendJointly(round.lane, round.epoch, now);
+      round.keys.finish(now);
+    } else if (rounds.undecidedLane(now) != 0) {
+      sendAll(round, now, _ -> 0);
+      round.keys.finish(now);
+    } else {
+      asked.add(round);
+      round.keys.send(round.epoch, now);
+      if (round.keys.isAnswered(now)) {
+        loop.wake(); // no leader was asked
+      }
     }
   }
 
-  /** Sends the runs if their round is answered. */
+  /** Sends the runs of the rounds that are answered, in their order. */
   void sendIfReserved(long now) {
-    if (!isSent || !round.isAnswered(now)) {
-      return;
+    while (!asked.isEmpty() && asked.getFirst().keys.isAnswered(now)) {
+      Round round = asked.removeFirst();
+      round.keys.checkOrder();
+      boolean complete = round.keys.isComplete() && round.epoch == cluster.table().slotsEpoch();
+      sendAll(round, now, steps -> complete ? steps.size() : reserved(round, steps));
+      round.keys.finish(now);
     }
-    boolean complete = round.isComplete() && epoch == cluster.table().slotsEpoch();
-    sendAll(now, run -> complete ? run.count : reserved(run));
-    finish(now);
   }
 
-  /**
-   * Adds the first {@code steps} of each run to the links; the other steps return to their
-   * pipeline.
-   */
-  private void sendAll(long now, ToIntFunction<Run> steps) {
+  /** Adds the first {@code count} steps of each part to the links. */
+  private void sendAll(Round round, long now, ToIntFunction<List<Step>> count) {
     Sent these = new Sent(now);
-    these.runs = runs.size();
     sent.add(these);
-    for (Run run : runs) {
-      run.round = these;
-      send(run, steps.applyAsInt(run));
+    for (Part part : round.parts) {
+      Run run = part.run;
+      if (run.unsent > 0) {
+        int from = run.count - run.unsent;
+        List<Step> steps = run.steps().subList(from, from + part.steps);
+        boolean mayFollow = !run.isClosed && (run.end == null || run.end.isHealthy());
+        send(round, run, steps, mayFollow ? count.applyAsInt(steps) : 0, these);
+      }
+      run.landed();
     }
   }
 
-  private void finish(long now) {
-    round.finish(now);
-    runs.clear();
-    bytes = 0;
-    isSent = false;
-  }
-
-  /** Returns how many steps at the start of the run have all their keys. */
-  private int reserved(Run run) {
-    List<Step> steps = run.steps();
-    for (int i = 0; i < run.count; i++) {
+  /** Returns how many of the first steps have all their keys. */
+  private int reserved(Round round, List<Step> steps) {
+    for (int i = 0; i < steps.size(); i++) {
       Step step = steps.get(i);
-      if (step.route(cluster.table()) != step.group || !step.isCertain()) {
+      int group = step.group;
+      step.target(cluster.table());
+      if (step.group != group || !step.is(StepTrait.CERTAIN)) {
         return i;
       }
       Request keys = step.keys();
-      for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
-        int access = access(step, keys.args());
-        if (!round.isReserved(step.group, access)) {
+      boolean follows = step.is(StepTrait.FOLLOWS_RUN);
+      for (cursor.reset(keys.spec(), keys.args()); !follows && cursor.next(); ) {
+        int access = access(round, step, keys.args());
+        if (!round.keys.isReserved(group, access)) {
           // Leaders at older cluster versions refuse every key that has links without saying why,
           // so any step that may need linked keys is planned.
-          if (namesLinks
-              ? round.reachesLinks(step.group, access) && step.mayBePlanned()
-              : step.mayReach()) {
+          if (round.namesLinks()
+              ? round.keys.reachesLinks(group, access) && step.is(StepTrait.JOINS_PLAN)
+              : step.is(StepTrait.REACHES_LINKS)) {
             step.fallBack();
           }
           return i;
         }
       }
     }
-    return run.count;
+    return steps.size();
   }
 
-  private void send(Run run, int count) {
-    Pipeline pipeline = run.pipeline;
-    run.count = count;
-    run.awaited = count + 1;
-    pipeline.mayReserve = count > 0;
+  /** Sends the first {@code count} steps. If others remain, the run ends before them. */
+  private void send(Round round, Run run, List<Step> part, int count, Sent these) {
+    Step[] steps = part.subList(0, count).toArray(new Step[0]);
+    run.pipeline.mayReserve &= count > 0 || run.unsent < run.count;
+    run.unsent -= count;
+    run.awaited += count;
+    if (count < part.size()) {
+      run.count -= run.unsent;
+      run.unsent = 0;
+      run.close();
+    }
     begun.clear();
-    for (int i = 0; i < count; i++) {
-      Step step = pipeline.steps.get(i);
-      if (step.mayFollowRun()) {
+    for (Step step : steps) {
+      if (step.is(StepTrait.FOLLOWS_RUN)) {
         run.follows(step);
         continue;
       }
-      int flags = CommandCodec.NO_WAIT | (begun.get(step.group) ? CommandCodec.FOLLOWS : 0);
+      GroupLink link = round.keys.link(step.group);
+      boolean follows =
+          begun.get(step.group) || (run.end != null && run.end.addMarker(link, true, these.at));
       begun.set(step.group);
-      step.send(round.link(step.group), flags, true);
+      step.round = these;
+      these.steps++;
+      step.send(link, CommandCodec.NO_WAIT | (follows ? CommandCodec.FOLLOWS : 0), true);
+      run.sent(step, link);
     }
-    run.landed();
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.router.cluster.group.GroupLink;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +13,11 @@ final class Run {
   /** The number of steps in the run. */
   int count;
 
+  /** How many of its last steps wait for the reservation of their keys. */
+  int unsent;
+
   /** The number of calls of {@link #landed} until it ends. */
   int awaited;
-
-  /** The run's round of reservations, once its commands have been sent. */
-  ReservedRuns.@Nullable Sent round;
 
   boolean isTransaction;
 
@@ -27,18 +28,13 @@ final class Run {
   boolean isJoint;
 
   /** Null unless {@link Continuations} may append further steps. */
-  Continuations.@Nullable Part lastPart;
-
-  /** The earliest time for the next part, and whether a timer is set for it. */
-  long nextPartAt;
-
-  boolean hasTimer;
+  @Nullable OpenEnd end;
 
   /** Whether a step has had another outcome than its final reply, so the run must end. */
   boolean isClosed;
 
-  /** The parts in flight, if the run was sent so that it can be continued. */
-  int parts;
+  /** The number of the run's latest part; the first has 0. */
+  int part;
 
   Run(Pipeline pipeline, int count, int awaited) {
     this.pipeline = pipeline;
@@ -62,20 +58,36 @@ final class Run {
   }
 
   /**
-   * Appends the pipeline's next steps. The run then awaits so many more calls of {@link #landed}.
+   * Appends the pipeline's next steps as a new part. The run then awaits so many more calls of
+   * {@link #landed}.
    */
   void grow(Step[] next, int landings) {
+    part++;
     for (Step step : next) {
       step.run = this;
+      step.part = part;
     }
     count += next.length;
     awaited += landings;
   }
 
+  /** Called when a step that a later part might follow has been added to its group's link. */
+  void sent(Step step, GroupLink link) {
+    if (!step.mayBeContinued()) {
+      close();
+    } else if (end != null && !isClosed) {
+      end.added(step, link);
+    }
+  }
+
+  /** Whether further steps may join the run. */
+  boolean isOpen() {
+    return end != null && !isClosed;
+  }
+
   /** Lets no further step join the run. */
   void close() {
     isClosed = true;
-    lastPart = null;
   }
 
   /** Called when a step that was sent to a group has its result. */
@@ -83,19 +95,9 @@ final class Run {
     if (!step.done) {
       close();
     }
-    if (step.endsPart) {
-      step.endsPart = false;
-      partLanded();
-    } else {
-      landed();
-    }
-  }
-
-  /** Like {@link #landed()}, for the last result of a part. */
-  void partLanded() {
-    parts--;
-    if (lastPart != null && awaited > 1) {
-      pipeline.schedule();
+    if (step.round != null) {
+      step.round.steps--;
+      step.round = null;
     }
     landed();
   }
@@ -103,10 +105,9 @@ final class Run {
   /** Called when a step, or an entire {@link ReadRun}, has its result. */
   void landed() {
     if (--awaited == 0) {
-      if (round != null) {
-        round.runs--;
-      }
       pipeline.ended(this);
+    } else if (isOpen() && count < pipeline.steps.size()) {
+      pipeline.schedule();
     }
   }
 }

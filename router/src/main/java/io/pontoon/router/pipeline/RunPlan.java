@@ -1,14 +1,25 @@
 package io.pontoon.router.pipeline;
 
-import io.pontoon.common.command.CommandCost;
-import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.Trait;
+import static io.pontoon.router.pipeline.StepTrait.CERTAIN;
+import static io.pontoon.router.pipeline.StepTrait.ENDS_RUN;
+import static io.pontoon.router.pipeline.StepTrait.FOLLOWS_RUN;
+import static io.pontoon.router.pipeline.StepTrait.JOINS_PLAN;
+import static io.pontoon.router.pipeline.StepTrait.JOINS_TRANSACTION;
+import static io.pontoon.router.pipeline.StepTrait.PLAIN;
+import static io.pontoon.router.pipeline.StepTrait.REACHES_LINKS;
+import static io.pontoon.router.pipeline.StepTrait.READ;
+import static io.pontoon.router.pipeline.StepTrait.SLICED;
+import static io.pontoon.router.pipeline.StepTrait.SLOW_READ;
+
 import io.pontoon.router.cluster.group.RouteTable;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Chooses the next run of a pipeline: the longest prefix of its steps that can travel together. */
+/**
+ * Chooses the next run of a pipeline: the longest prefix of its steps that can travel together. The
+ * choice depends only on each step's group and {@link StepTraits}, and on the run in flight. {@code
+ * RunPlanTest} has it as a table.
+ */
 @NullMarked
 final class RunPlan {
   /** The limits of a run. A single step may exceed the limit on bytes. */
@@ -70,52 +81,117 @@ final class RunPlan {
    */
   int preferredBytes = BYTES_MAX;
 
+  /** The steps that could be in one run. */
+  private final int[] groups = new int[STEPS_MAX];
+
+  private final StepTraits[] traits = new StepTraits[STEPS_MAX];
+  private int routed;
+
+  /** Routes up to {@code limit} of the first steps, as the input of the next choice. */
+  void route(List<Step> steps, int limit, RouteTable routes) {
+    clear();
+    long bytes = 0;
+    for (int i = 0; i < Math.min(Math.min(limit, STEPS_MAX), steps.size()); i++) {
+      Step step = steps.get(i);
+      if (i > 0 && steps.get(i - 1).request.reply().hasUnqueuedBefore(step.request.reply())) {
+        return; // A read in flight outside the queue must not see this step's write.
+      }
+      step.target(routes);
+      boolean mayShare = !step.goesAlone && fits(step.group, step.traits());
+      bytes += mayShare ? step.bytes() : 0;
+      if (!mayShare || (i > 0 && bytes > Math.min(BYTES_MAX, preferredBytes))) {
+        return;
+      }
+      add(step.group, step.traits());
+      if (step.request.reply().whole().delay != null) {
+        return; // The next step must see the blocked moves that this one wakes.
+      }
+    }
+  }
+
+  void clear() {
+    routed = 0;
+  }
+
+  /** Whether a step can be in one run with those that were added. */
+  boolean fits(int group, StepTraits its) {
+    return (routed == 0 ? group : groups[0]) == Step.PLANNED
+        ? its.has(JOINS_PLAN)
+        : group != Step.ALONE && group != Step.PLANNED;
+  }
+
+  void add(int group, StepTraits its) {
+    groups[routed] = group;
+    traits[routed++] = its;
+  }
+
   /**
-   * Routes the first steps and sets {@link #kind} and {@link #count}.
+   * Sets {@link #kind} and {@link #count} for a new run.
    *
-   * @param limit on the number of steps
    * @param shortReplies whether the client's replies have been short, so that groups can keep them
    * @param mayReserve false when a reservation has just failed for the first step
    */
-  void choose(
-      List<Step> steps, int limit, RouteTable routes, boolean shortReplies, boolean mayReserve) {
-    int routed = route(steps, Math.min(limit, STEPS_MAX), routes);
-    if (steps.getFirst().group == Step.PLANNED) {
-      count = countPlanned(steps, routed);
-      kind = count == 0 ? Kind.ALONE : Kind.PLANNED;
-      return;
-    }
-    int reads = 0;
-    while (reads < routed && steps.get(reads).isRead()) {
-      reads++;
-    }
+  void choose(boolean shortReplies, boolean mayReserve) {
     kind = Kind.ALONE;
     count = 0;
+    if (routed > 0 && groups[0] == Step.PLANNED) {
+      consider(Kind.PLANNED, countPlanned());
+      count = Math.max(1, count);
+      return;
+    }
+    int reads = countReads();
     consider(Kind.READS, reads);
     if (reads == 0 || (reads < routed && reads <= LEADING_READS_MAX && shortReplies)) {
-      int logged = countBeforeSliced(steps, routed);
-      consider(Kind.GROUP, trimReads(steps, countForOneGroup(steps, logged)));
-      consider(
-          Kind.RESERVED,
-          mayReserve && count < logged ? trimReads(steps, countCertain(steps, logged)) : 0);
-      consider(Kind.TRANSACTION, shortReplies && count < logged ? countJoined(steps, logged) : 0);
+      int logged = countBeforeSliced();
+      consider(Kind.GROUP, trimReads(countForGroup(groups[0], logged)));
+      consider(Kind.RESERVED, mayReserve && count < logged ? trimReads(countCertain(logged)) : 0);
+      consider(Kind.TRANSACTION, shortReplies && count < logged ? countJoined(logged) : 0);
     }
-    if (count == 0 || (count == 1 && (kind != Kind.GROUP || steps.getFirst().isPlain()))) {
+    if (count == 0 || (count == 1 && (kind != Kind.GROUP || traits[0].has(PLAIN)))) {
       kind = Kind.ALONE;
       count = 1;
     }
   }
 
-  /** Whether the chosen run, which begins with this step, can be a {@link ReadRun}. */
-  boolean isOfReads(Step first) {
-    return kind == Kind.READS
-        || (kind == Kind.ALONE && first.group > 0 && first.isPlain() && first.isRead());
+  /**
+   * Returns how many steps can join a run that is in flight; 0 if they must wait for its end.
+   *
+   * @param group that of a run of the kind {@code GROUP}
+   * @param takesReads whether steps that only read may follow the run's writes through the log
+   */
+  int continuing(Kind inFlight, int group, boolean shortReplies, boolean takesReads) {
+    if (routed == 0 || groups[0] == Step.PLANNED) {
+      return 0;
+    }
+    int reads = countReads();
+    if (inFlight == Kind.READS) {
+      choose(shortReplies, true);
+      boolean isPlainRead = reads == 1 && groups[0] > 0 && traits[0].has(PLAIN);
+      return kind == Kind.READS || (kind == Kind.ALONE && isPlainRead) ? count : 0;
+    } else if (reads > 0 && (reads > LEADING_READS_MAX || !shortReplies)) {
+      return 0;
+    }
+    int steps =
+        switch (inFlight) {
+          case GROUP ->
+              groups[0] == group ? countOwn(countForGroup(group, countBeforeSliced())) : 0;
+          case RESERVED -> countCertain(countBeforeSliced());
+          default -> 0;
+        };
+    return steps <= reads && !takesReads ? 0 : trimReads(steps);
   }
 
-  /** Whether all steps of the chosen run belong in this group's log. */
-  boolean isForLogOf(int group, Step[] chosen) {
-    return (kind == Kind.GROUP || (kind == Kind.ALONE && chosen[0].request.spec().isWrite()))
-        && Arrays.stream(chosen).allMatch(step -> step.group == group);
+  /** Makes the chosen run a reserved one if it writes to one group, and all steps allow that. */
+  void preferReserved() {
+    boolean isLogged = kind == Kind.GROUP || (kind == Kind.ALONE && countReads() == 0);
+    if (isLogged && countCertain(countBeforeSliced()) >= count && !traits[0].has(FOLLOWS_RUN)) {
+      kind = Kind.RESERVED;
+    }
+  }
+
+  /** Whether a reserved run could take the first step, and so later ones for other groups. */
+  boolean mayBeReserved() {
+    return countCertain(countBeforeSliced()) > 0;
   }
 
   private void consider(Kind other, int steps) {
@@ -125,109 +201,92 @@ final class RunPlan {
     }
   }
 
-  /** Routes the first steps, and returns how many steps could be in one run. */
-  private int route(List<Step> steps, int limit, RouteTable routes) {
-    long bytes = 0;
-    for (int i = 0; i < Math.min(limit, steps.size()); i++) {
-      Step step = steps.get(i);
-      if (i > 0 && steps.get(i - 1).request.reply().hasUnqueuedBefore(step.request.reply())) {
-        return i; // a read in flight outside the queue must not see this step's write
-      }
-      step.group = step.target(routes);
-      boolean fits =
-          steps.getFirst().group == Step.PLANNED
-              ? step.mayBePlanned() && !step.goesAlone
-              : step.group != Step.ALONE && step.group != Step.PLANNED;
-      if (!fits) {
-        return i;
-      }
-      bytes += step.bytes();
-      if (i > 0 && bytes > Math.min(BYTES_MAX, preferredBytes)) {
-        return i;
-      }
-      if (step.request.reply().whole().delay != null) {
-        return i + 1; // the next step must see the blocked moves that this one wakes
-      }
+  private int countReads() {
+    int reads = 0;
+    while (reads < routed && traits[reads].has(READ)) {
+      reads++;
     }
-    return Math.min(limit, steps.size());
+    return reads;
   }
 
-  /**
-   * Returns the number of steps before the first read that may run in slices. Such a read stays out
-   * of the log, where it would run in one piece.
-   */
-  private static int countBeforeSliced(List<Step> steps, int routed) {
-    int count = 0;
-    while (count < routed && !steps.get(count).request.spec().has(Trait.SLICED)) {
-      count++;
+  private int countBeforeSliced() {
+    int steps = 0;
+    while (steps < routed && !traits[steps].has(SLICED)) {
+      steps++;
     }
-    return count;
+    return steps;
   }
 
   /** Returns the length of a run without the reads beyond {@link #TRAILING_READS_MAX}. */
-  private static int trimReads(List<Step> steps, int count) {
-    int end = count;
-    while (end > 0 && steps.get(end - 1).isRead()) {
+  private int trimReads(int steps) {
+    int end = steps;
+    while (end > 0 && traits[end - 1].has(READ)) {
       end--;
     }
-    return Math.min(count, end + TRAILING_READS_MAX);
+    return Math.min(steps, end + TRAILING_READS_MAX);
   }
 
-  private static int countForOneGroup(List<Step> steps, int routed) {
+  private int countForGroup(int group, int most) {
     boolean messageFollows = false;
-    for (int i = 0; i < routed; i++) {
-      Step step = steps.get(i);
-      boolean isElsewhere = step.group != steps.getFirst().group;
-      if (step.group < 0 || (isElsewhere && !step.mayFollowRun())) {
+    for (int i = 0; i < most; i++) {
+      boolean isElsewhere = groups[i] != group;
+      if (groups[i] < 0 || (isElsewhere && !traits[i].has(FOLLOWS_RUN))) {
         return i;
       }
-      if (messageFollows && !step.isCertain()) {
+      if (messageFollows && !traits[i].has(CERTAIN)) {
         return i; // A script could publish before the earlier step's message is sent.
       }
       messageFollows |= isElsewhere;
-      if (step.endsRun()) {
+      if (traits[i].has(ENDS_RUN)) {
         return i + 1;
       }
     }
-    return routed;
+    return most;
   }
 
-  private static int countCertain(List<Step> steps, int routed) {
-    int count = 0;
-    while (count < routed && steps.get(count).group >= 0 && steps.get(count).isCertain()) {
-      count++;
+  /** Returns the number of steps before the first one for another group. */
+  private int countOwn(int most) {
+    int steps = 0;
+    while (steps < most && groups[steps] == groups[0]) {
+      steps++;
     }
-    return count;
+    return steps;
+  }
+
+  private int countCertain(int most) {
+    int steps = 0;
+    while (steps < most && groups[steps] >= 0 && traits[steps].has(CERTAIN)) {
+      steps++;
+    }
+    return steps;
   }
 
   /** Returns the length of a planned run; 0 if none of the steps may reach linked keys. */
-  private static int countPlanned(List<Step> steps, int routed) {
+  private int countPlanned() {
     int last = -1;
-    int count = 0;
+    int steps = 0;
     int slowReads = 0;
-    while (count < routed
-        && (last < 0 || count - last <= JOINED_GAP_MAX)
+    while (steps < routed
+        && (last < 0 || steps - last <= JOINED_GAP_MAX)
         && slowReads < PLANNED_SLOW_READS_MAX) {
-      Step step = steps.get(count);
-      CommandSpec spec = step.request.spec();
-      slowReads += !spec.isWrite() && CommandCost.isVariable(spec) ? 1 : 0;
-      last = step.mayReach() ? count : last;
-      count++;
+      slowReads += traits[steps].has(SLOW_READ) ? 1 : 0;
+      last = traits[steps].has(REACHES_LINKS) ? steps : last;
+      steps++;
     }
     // A single command can share its transaction with those of other clients.
-    return last <= 0 ? last + 1 : count;
+    return last <= 0 ? last + 1 : steps;
   }
 
   /** Returns the length of a run as one transaction; 0 if none of the steps spans groups. */
-  private static int countJoined(List<Step> steps, int routed) {
+  private int countJoined(int most) {
     int last = -1;
-    int count = 0;
-    while (count < Math.min(routed, JOINED_MAX)
-        && count - last <= JOINED_GAP_MAX
-        && steps.get(count).mayJoin()) {
-      last = steps.get(count).group == Step.SEVERAL ? count : last;
-      count++;
+    int steps = 0;
+    while (steps < Math.min(most, JOINED_MAX)
+        && steps - last <= JOINED_GAP_MAX
+        && traits[steps].has(JOINS_TRANSACTION)) {
+      last = groups[steps] == Step.SEVERAL ? steps : last;
+      steps++;
     }
-    return last < 0 ? 0 : count;
+    return last < 0 ? 0 : steps;
   }
 }

@@ -57,9 +57,16 @@ public abstract class Step implements ReplySink {
   /** Set when a {@link ReadRun} could not read this step's linked keys as one snapshot. */
   boolean hasMissedLinks;
 
-  /** Whether the step is the last one that its run has sent in one batch. */
-  boolean endsPart;
+  /** The number of the part of its run in which the step was last sent. */
+  int part;
 
+  /** The round of reservations that awaits this step's result; null for none. */
+  ReservedRuns.@Nullable Sent round;
+
+  /** Whether the step was sent to a group's log, and has no result yet. */
+  boolean isInFlight;
+
+  private @Nullable StepTraits traits;
   private boolean needsPlan;
   private boolean isWrite;
   private boolean mayBeContinued;
@@ -84,12 +91,31 @@ public abstract class Step implements ReplySink {
   /** Returns the group that can execute the step, {@link #SEVERAL} or {@link #ALONE}. */
   protected abstract int route(RouteTable routes);
 
-  /** Like {@link #route}, but takes the earlier attempts into account. */
-  final int target(RouteTable routes) {
+  /** Returns the step's traits after the latest {@link #route}, if there has been one. */
+  protected abstract StepTraits describe();
+
+  /** Sets {@link #group} by {@link #route} and the step's earlier attempts. */
+  final void target(RouteTable routes) {
+    traits = null;
     if (goesAlone || finishes) {
-      return ALONE;
+      group = ALONE;
+    } else if (needsPlan) {
+      group = is(StepTrait.JOINS_PLAN) ? PLANNED : ALONE;
+    } else {
+      group = route(routes);
     }
-    return !needsPlan ? route(routes) : mayBePlanned() ? PLANNED : ALONE;
+  }
+
+  /** The traits at the time of the latest {@link #target}. */
+  final StepTraits traits() {
+    if (traits == null) {
+      traits = describe();
+    }
+    return traits;
+  }
+
+  final boolean is(StepTrait trait) {
+    return traits().has(trait);
   }
 
   /** Marks the step for planning, because it needs keys that it does not name. */
@@ -131,63 +157,6 @@ public abstract class Step implements ReplySink {
   /** An upper bound on the bytes that are sent to the step's group. */
   protected int bytes() {
     return CommandCodec.sizeBound(request.args());
-  }
-
-  /**
-   * Whether the step's group is certain to execute it, provided that the group serves the keys and
-   * they are not locked. That requires the step to name all its keys.
-   */
-  protected boolean isCertain() {
-    return true;
-  }
-
-  /**
-   * Whether the step only reads and may be repeated. If its keys are in {@link #SEVERAL} groups, it
-   * must also be possible to split it by key.
-   */
-  protected boolean isRead() {
-    return false;
-  }
-
-  /** Whether the step can be one of the commands of a transaction over several groups. */
-  protected boolean mayJoin() {
-    return false;
-  }
-
-  /** Whether the step can be one of the commands of a {@link PlannedRun}. */
-  protected boolean mayBePlanned() {
-    return false;
-  }
-
-  /** Whether the step may need linked keys, in which case its group refuses it. */
-  protected boolean mayReach() {
-    return false;
-  }
-
-  /**
-   * Whether {@link #runAlone} sends the command exactly as a run would, so that a step without
-   * neighbours can be sent directly instead of as a run.
-   */
-  protected boolean isPlain() {
-    return false;
-  }
-
-  /**
-   * Whether the step is a message that may be published after its run, instead of within it. This
-   * lets the message join a run for other groups. {@link #finish} then publishes the message, so it
-   * is never delivered before the run's writes are done.
-   */
-  protected boolean mayFollowRun() {
-    return false;
-  }
-
-  /**
-   * Whether this step must be the last of a run for one group. There are two possible reasons. The
-   * group may execute later steps even after it has refused this step. Or the messages of later
-   * steps may overtake this step's messages.
-   */
-  protected boolean endsRun() {
-    return false;
   }
 
   /** Whether steps that arrive after this one was sent may follow it in its run. */
@@ -272,17 +241,17 @@ public abstract class Step implements ReplySink {
   }
 
   /**
-   * Builds the command, which may change what the step reports about itself. A script that only
-   * reads cannot be continued, because it could not be retried after a refusal. Nor can a command
-   * that is sent in pieces.
+   * Builds the command. A script that only reads cannot be continued, because it could not be
+   * retried after a refusal. Nor can a command that is sent in pieces.
    */
   private Request prepare(boolean reserved) {
-    boolean isLast = endsRun();
+    boolean isLast = is(StepTrait.ENDS_RUN);
+    isInFlight = true;
     Request command = command(reserved);
     int wholeMax = request.client().clusterClient().large().largeFrom();
     mayBeContinued =
         !isLast
-            && (isPlain() || command.spec().isWrite())
+            && (is(StepTrait.PLAIN) || command.spec().isWrite())
             && CommandCodec.sizeBound(command.args()) <= wholeMax;
     return command;
   }
@@ -298,6 +267,7 @@ public abstract class Step implements ReplySink {
   }
 
   private void settle() {
+    isInFlight = false;
     if (isWrite) {
       request.session().settled(group);
     }

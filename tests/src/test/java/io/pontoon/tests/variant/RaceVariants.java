@@ -86,8 +86,9 @@ final class RaceVariants {
           Variant.of(
                   "a busy batch loses its reservation",
                   NODE + "replica/RunOrder.java",
-                  "reservations.awaitRetry(batch.session());",
-                  "",
+                  "status == Status.BUSY) {\n"
+                      + "      reservations.awaitRetry(batch.session(), batch.seq());",
+                  "status == Status.BUSY) {",
                   60,
                   LOST)
               .under("NOTHING lag,full-buffers", 12));

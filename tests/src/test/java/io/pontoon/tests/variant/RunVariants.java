@@ -49,8 +49,8 @@ final class RunVariants {
           Variant.of(
                   "a run is sent though some keys were not reserved",
                   PIPELINE + "ReservedRuns.java",
-                  "complete ? run.count : reserved(run)",
-                  "run.count",
+                  "complete ? steps.size() : reserved(round, steps)",
+                  "steps.size()",
                   30,
                   ORDER)
               .under("none", 3),

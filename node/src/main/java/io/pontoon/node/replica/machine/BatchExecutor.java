@@ -464,13 +464,15 @@ final class BatchExecutor {
         stopped = true;
         continue;
       }
+      int follows = 0;
       if (spec.id() == Predecessor.ROW.id()) {
         stopped = !predecessors.wasExecuted(session, Predecessor.read(execution.args()));
+        follows = CommandCodec.FOLLOWS; // At the head of a reserved run it lacks this flag.
       }
       accounting.note(spec);
       stopped =
           isDeferred(runFlags, budget.isSpent(spec))
-              || isHeldBack(spec, flags, runFlags, stopped, now, i);
+              || isHeldBack(spec, flags, runFlags | follows, stopped, now, i);
       if (stopped) {
         skip();
         continue;

@@ -52,7 +52,7 @@ public final class GroupLink {
   private final MovedCommands movedCommands;
   private final JointBatches joint;
   private final ParkedBatches parked;
-  private final RoundTime writeRound = RoundTime.ofWrites();
+  private RoundTime writeRound = RoundTime.ofWrites();
   private final RoundTime readRound = RoundTime.ofReads();
   private boolean isRemoved;
 
@@ -120,6 +120,7 @@ public final class GroupLink {
     GroupLink link =
         new GroupLink(group, replicas, RESERVED_SERIALS, settings, nodeSender, randomness, meters);
     link.mapChanged(replicas, groupQueue.epoch());
+    link.writeRound = writeRound;
     return link;
   }
 
@@ -131,19 +132,32 @@ public final class GroupLink {
   /**
    * Names the next batch in the request, if that batch could be sent to {@code leader} at once.
    * Returns whether it could.
+   *
+   * @param earlier the batches that will precede it, whose reservations are still open
    */
-  public boolean prepare(ReserveRequest request, int leader) {
+  public boolean prepare(ReserveRequest request, int leader, int earlier) {
     if (groupQueue.waits()
         || ordered.open != null
-        || ordered.inFlight >= settings.inFlight()
+        || ordered.inFlight + earlier >= settings.inFlight()
         || joint.hasEmptyBatch()
         || groupSession.isForgotten()
         || (ordered.size() > 0 && leaderCache.leader() != leader)) {
       return false;
     }
     long seq = groupSession.nextSeq();
-    request.batch(groupSession.id(), seq, seq > 1 && ordered.size() == 0);
+    request.batch(groupSession.id(), seq + earlier, seq > 1 && ordered.size() == 0);
+    if (earlier > 0) {
+      request.keepEarlier();
+    }
     return true;
+  }
+
+  /** Whether the next batch will have the sequence number that the request has named. */
+  public boolean isNext(ReserveRequest request) {
+    return !groupQueue.waits()
+        && ordered.open == null
+        && groupSession.id() == request.session()
+        && groupSession.nextSeq() == request.seq();
   }
 
   /** {@code node} has reserved keys for the next batch, at this applied index. */
@@ -204,7 +218,7 @@ public final class GroupLink {
     return groupQueue.waitingBytes() + bytes <= settings.waitingBytes();
   }
 
-  /** The rounds of ordered batches. */
+  /** The rounds of ordered batches on both links of the group. */
   public RoundTime writeRound() {
     return writeRound;
   }

@@ -15,6 +15,8 @@ import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.Subscriptions;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.pipeline.Step;
+import io.pontoon.router.pipeline.StepTrait;
+import io.pontoon.router.pipeline.StepTraits;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.PendingReply;
@@ -163,13 +165,11 @@ public final class PubSubCommands {
     }
 
     @Override
-    protected boolean isPlain() {
-      return true;
-    }
-
-    @Override
-    protected boolean mayFollowRun() {
-      return true;
+    protected StepTraits describe() {
+      return StepTraits.of(request.spec())
+          .with(StepTrait.PLAIN, true)
+          .with(StepTrait.CERTAIN, true)
+          .with(StepTrait.FOLLOWS_RUN, true);
     }
 
     @Override

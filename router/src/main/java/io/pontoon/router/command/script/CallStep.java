@@ -3,6 +3,8 @@ package io.pontoon.router.command.script;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.pipeline.StepTrait;
+import io.pontoon.router.pipeline.StepTraits;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;
@@ -88,12 +90,9 @@ final class CallStep extends ScriptStep {
   }
 
   @Override
-  protected boolean isCertain() {
-    return isCertain;
-  }
-
-  @Override
-  protected boolean endsRun() {
-    return invocation().readOnly() && !isCertain;
+  protected StepTraits describe() {
+    return StepTraits.of(request.spec())
+        .with(StepTrait.CERTAIN, isCertain)
+        .with(StepTrait.ENDS_RUN, invocation != null && invocation.readOnly() && !isCertain);
   }
 }

@@ -5,6 +5,8 @@ import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.pipeline.StepTrait;
+import io.pontoon.router.pipeline.StepTraits;
 import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.script.GroupRequest;
@@ -95,14 +97,21 @@ final class ExecStep extends ScriptStep {
     return CommandCodec.sizeBound(routed().args());
   }
 
+  @Override
+  protected StepTraits describe() {
+    return StepTraits.of(request.spec())
+        .with(StepTrait.CERTAIN, isCertain())
+        .with(StepTrait.ENDS_RUN, endsRun());
+  }
+
   /**
    * Returns false if the block may publish and runs in the group that owns the pub/sub channels.
    * That group would deliver the message immediately. The message could then overtake the client's
    * earlier writes to other groups.
    */
-  @Override
-  protected boolean isCertain() {
+  private boolean isCertain() {
     return routedBy != null
+        && routed != null
         && scripts.execRouting().isExact(routed())
         && (routed().group() != routedBy.groupOf(ChannelKind.SLOT)
             || !scripts.execRouting().mayPublish(request.args()));
@@ -113,8 +122,7 @@ final class ExecStep extends ScriptStep {
    * returns the block's message to the router, which publishes it later. But the same group would
    * publish a later step's message immediately, so the two messages would be reordered.
    */
-  @Override
-  protected boolean endsRun() {
+  private boolean endsRun() {
     return routedBy != null
         && routedBy.groups().length > 1
         && scripts.execRouting().hasShardMessage(request.args());

@@ -17,6 +17,12 @@ import io.netty.buffer.ByteBuf;
  * epoch}: the one in which the sender's map last moved a slot.
  */
 public final class ClientBatch {
+  /**
+   * A bit in the request ID of an ordered batch, which asks the leader to confirm its watches
+   * before the commit. Nodes before 0.8.0 only echo it.
+   */
+  public static final long CONFIRM_WATCHES = 1L << 61;
+
   /** Bytes of a batch besides its commands. */
   public static final int HEADER = 4 + 8 + 8 + 8 + 8 + 8 + 4 + 4;
 

@@ -66,7 +66,12 @@ public final class ReplyBatch {
     /** Nothing was read: not every voter has it. The hint names the node of one that has not. */
     VOTER_MISSING,
     /** Nothing was done: the leader's disk has no room for more, and will not soon. */
-    DISK_FULL;
+    DISK_FULL,
+    /**
+     * The batch is proposed, and its final answer follows. The bytes are the places (varints) of
+     * the watches that it confirms; see {@link ClientBatch#CONFIRM_WATCHES}.
+     */
+    LOGGED;
 
     private static final Status[] ALL = values();
   }

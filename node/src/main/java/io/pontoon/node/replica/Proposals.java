@@ -440,6 +440,7 @@ final class Proposals {
       long term = replica.softState().term();
       underWay.add(new UnderWay(last + 1, term, replica.now(), host.timer().waitingNanos(), taken));
       host.meters().proposals().increment();
+      EarlyWatches.confirm(replica, taken);
     } else {
       host.meters().refused().increment();
       replyAll(taken, Status.BUSY, replica.leaderNode());

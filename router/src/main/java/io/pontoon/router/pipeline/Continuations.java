@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Continuations {
   /** This also bounds the commands whose outcome is unknown when a group stops answering. */
-  private static final int PARTS_MAX = 3 * RoundTime.PARTS;
+  static final int PARTS_MAX = 3 * RoundTime.PARTS;
 
   /**
    * For this many rounds after a connection's commands have overlapped in several groups, its runs

@@ -4,8 +4,6 @@ import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.router.cluster.group.GroupLink;
-import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,26 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class OpenEnd {
   /** An upper bound on the size of the command that names a predecessor. */
   static final int MARKER_BYTES = 2 * Predecessor.LENGTH;
-
-  /** The steps behind the marker have the same outcome, and handle it. */
-  private static final ReplySink MARKER =
-      new ReplySink() {
-        @Override
-        public void onReply(byte[] from, int offset, int length) {}
-
-        @Override
-        public void onError(Failure failure) {}
-
-        @Override
-        public boolean isForClient() {
-          return false;
-        }
-
-        @Override
-        public ReplyConsumer consumer() {
-          return ReplyConsumer.IN_PLACE;
-        }
-      };
 
   final RunPlan.Kind kind;
   final RoundTime round;
@@ -96,7 +74,9 @@ final class OpenEnd {
     Tail tail = tails.get(link.group());
     Predecessor predecessor = tail == null || !tail.step.isInFlight ? null : tail.predecessor();
     int flags = CommandCodec.NO_WAIT | (isReserved ? 0 : CommandCodec.FOLLOWS);
+    // The steps behind the marker have the same outcome, and handle it.
     return predecessor != null
-        && link.add(Predecessor.ROW.id(), flags, true, null, predecessor.args(), MARKER, now);
+        && link.add(
+            Predecessor.ROW.id(), flags, true, null, predecessor.args(), ReplySink.IGNORED, now);
   }
 }

@@ -20,6 +20,14 @@ final class Pipeline implements CommandQueue {
   /** The connection's next command waits while this many bytes are queued. */
   private static final int BYTES_MAX = 4 * RunPlan.BYTES_MAX;
 
+  /**
+   * While a run is being continued, the limit is what arrives at 125 MB/s in one of its rounds, up
+   * to the size of all its parts. The loop's own bound on queued bytes still applies.
+   */
+  private static final int NANOS_PER_BYTE = 8;
+
+  private static final int CONTINUED_BYTES_MAX = Continuations.PARTS_MAX * RunPlan.BYTES_MAX;
+
   private static final String OVERDUE =
       "CLUSTERDOWN The cluster is down: an earlier command of this connection has timed out, and"
           + " this one has exceeded its deadline while waiting for it; not executed";
@@ -104,7 +112,12 @@ final class Pipeline implements CommandQueue {
 
   @Override
   public boolean isFull() {
-    return bytes > BYTES_MAX;
+    if (bytes <= BYTES_MAX) {
+      return false;
+    }
+    OpenEnd end = run == null || run.isClosed ? null : run.end;
+    return end == null
+        || bytes > Math.min(CONTINUED_BYTES_MAX, end.round.shortestNanos() / NANOS_PER_BYTE);
   }
 
   @Override

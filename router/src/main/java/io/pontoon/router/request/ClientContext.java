@@ -3,7 +3,6 @@ package io.pontoon.router.request;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.Trait;
 import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.ClusterClient;
@@ -134,15 +133,6 @@ public final class ClientContext {
 
   private boolean isCrowding() {
     return loop.isCrowded() && replies.size() >= PipelineLimit.COMMANDS_MIN;
-  }
-
-  /**
-   * Whether the reply is for a queued command that may touch linked keys. The router may plan such
-   * a command, and the reply then names no group. The command's latency must still be measured.
-   * Otherwise the limit on pipelined commands would never be updated.
-   */
-  private static boolean isLinked(PendingReply reply) {
-    return reply.queued && CommandTable.standard().byId(reply.command).has(Trait.FOLLOWS_LINKS);
   }
 
   private boolean isQueueFull() {
@@ -387,7 +377,8 @@ public final class ClientContext {
     pipelineLimit.replied(total);
     boolean failed = length > 0 && ReplyScan.isError(from, offset);
     long took = Math.max(0, loop.replyTime(pendingReply) - pendingReply.since);
-    if (pendingReply.writes >= 0 || pendingReply.level != null || isLinked(pendingReply)) {
+    // The reply to a transaction or a planned command names no group, but it was queued.
+    if (pendingReply.writes >= 0 || pendingReply.level != null || pendingReply.queued) {
       pipelineLimit.took(took, pendingReply.ahead);
     }
     loop.counters().count(pendingReply.command, took, failed);

@@ -88,7 +88,9 @@ public final class ReplyOutbox {
 
     @Override
     public void reply(BatchReply reply) {
-      if (reply.requestId() != ReplyBatch.LATE && reply.requestId() != ReplyBatch.NOTICES) {
+      if (reply.status() != Status.LOGGED
+          && reply.requestId() != ReplyBatch.LATE
+          && reply.requestId() != ReplyBatch.NOTICES) {
         pending--;
       }
       if (!channel.isOpen()) {

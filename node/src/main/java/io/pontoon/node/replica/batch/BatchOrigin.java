@@ -57,6 +57,11 @@ public record BatchOrigin(
     reply(Status.OK, 0, 0, refused.array(), refused.length());
   }
 
+  /** Confirms the watches at these places of a batch that has been proposed. */
+  public void logged(ByteWriter places) {
+    reply(Status.LOGGED, 0, 0, places.array(), places.length());
+  }
+
   /** Sends the replies to plain reads. */
   public void replyToReads(Replies replies) {
     int hint = 0;

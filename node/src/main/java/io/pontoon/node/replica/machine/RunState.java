@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyHashes;
@@ -15,6 +16,7 @@ import io.pontoon.node.run.Reservations;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class RunState {
   private final CommandTable table;
+  private final CommandSpec watch;
   private final Transactions transactions;
   private final RecentChanges changes;
   private final BlockedCommands blocked;
@@ -51,6 +54,7 @@ public final class RunState {
     this.blocked = blocked;
     this.linked = blocked.linked();
     this.table = table;
+    this.watch = table.internal("watch");
     this.transactions = transactions;
     this.changes = transactions.recentChanges();
     this.footprint = new Footprint(table, linked::contains);
@@ -193,6 +197,27 @@ public final class RunState {
               each.addTo(locked);
               return each.isAnyKey();
             });
+  }
+
+  /**
+   * Adds the keys that a batch may change to those collected since {@link #beginLocks}. {@code
+   * unchanged} gets the place of each command that begins a watch, and has none of these keys.
+   */
+  public void addWrites(EncodedCommands commands, IntConsumer unchanged) {
+    int at = commands.from();
+    for (int i = 0; i < commands.count() && !allLocked; i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
+      if (spec.isWrite() && spec.across() != Across.WATCH) {
+        footprint.of(spec, 0, args).addTo(locked);
+        allLocked = footprint.isAnyKey();
+      } else if (spec.id() == watch.id()
+          && args.is(1, "0")
+          && !footprint.of(spec, 0, args).conflicts(locked)) {
+        unchanged.accept(i);
+      }
+    }
+    args.forget();
   }
 
   /**

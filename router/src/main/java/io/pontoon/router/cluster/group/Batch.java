@@ -108,6 +108,9 @@ public final class Batch {
   /** Until when the lane's decision on that round is awaited. */
   long decideBy;
 
+  /** Whether it has a WATCH. */
+  boolean hasWatch;
+
   /** Whether the last refusal was BUSY. */
   boolean busy;
 
@@ -134,6 +137,7 @@ public final class Batch {
     expired = false;
     followed = false;
     busy = false;
+    hasWatch = false;
     jointRound = 0;
   }
 
@@ -141,6 +145,7 @@ public final class Batch {
     makeRoom(bound, 1);
     length = CommandCodec.write(bytes, length, id, flags, args);
     sinks[count++] = sink;
+    hasWatch |= id == ConfirmedWatches.ROW;
   }
 
   private void makeRoom(int more, int commands) {
@@ -246,6 +251,11 @@ public final class Batch {
     awaited |= 1L << transmission;
   }
 
+  /** Whether it has been sent once, and its clients still wait for that transmission's reply. */
+  boolean isInFirstFlight() {
+    return inFlight && transmission == 1 && !expired;
+  }
+
   /** Whether no reply to this transmission has come yet. */
   boolean isAwaited(long number) {
     return (awaited & 1L << number) != 0;
@@ -310,6 +320,13 @@ public final class Batch {
 
   ReplySink sink(int i) {
     return sinks[i];
+  }
+
+  /** Returns the sink that the command has had so far. */
+  ReplySink replaceSink(int i, ReplySink sink) {
+    ReplySink before = sinks[i];
+    sinks[i] = sink;
+    return before;
   }
 
   /** Replaces a command's sink by the result of its {@link ReplySink#onOverdue}. */

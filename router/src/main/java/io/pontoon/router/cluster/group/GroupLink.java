@@ -126,7 +126,11 @@ public final class GroupLink {
 
   /** Whether a request id is from a link made by {@link #forReservedRuns}. */
   public static boolean isOfReservedRuns(long requestId) {
-    return requestId >>> TRANSMISSION_BITS > RESERVED_SERIALS;
+    return serialOf(requestId) > RESERVED_SERIALS;
+  }
+
+  private static long serialOf(long requestId) {
+    return (requestId & ~ClientBatch.CONFIRM_WATCHES) >>> TRANSMISSION_BITS;
   }
 
   /**
@@ -243,12 +247,7 @@ public final class GroupLink {
   public Predecessor predecessor(Position position, boolean isWrite) {
     int at = ordered.find(position.serial);
     Batch batch = at < 0 ? null : ordered.get(at);
-    boolean isHealthy =
-        batch != null
-            && batch.inFlight
-            && batch.transmission == 1
-            && !batch.expired
-            && movedCommands.isEmpty();
+    boolean isHealthy = batch != null && batch.isInFirstFlight() && movedCommands.isEmpty();
     return isHealthy
         ? new Predecessor(groupSession.id(), batch.seq, position.place, isWrite)
         : null;
@@ -472,7 +471,8 @@ public final class GroupLink {
   }
 
   private NodeSender.Sent send(Batch batch, int node, long seq, long now) {
-    long requestId = nextRequestId(batch);
+    boolean confirms = batch.hasWatch && batch.transmission == 0 && writeRound.isSlow();
+    long requestId = nextRequestId(batch) | (confirms ? ClientBatch.CONFIRM_WATCHES : 0);
     long terms = ReadTerms.LEADER.word() | (batch.since < 0 ? 0 : ClientBatch.MARK_CHANGES);
     NodeSender.Sent sent =
         batch.ordered
@@ -499,8 +499,14 @@ public final class GroupLink {
   public void onReply(int node, GroupReply reply, long now) {
     groupSession.heard(reply.index());
     long requestId = reply.requestId();
-    long serial = requestId >>> TRANSMISSION_BITS;
+    long serial = serialOf(requestId);
     int at = ordered.find(serial);
+    if (reply.status() == Status.LOGGED) {
+      if (at >= 0 && ordered.get(at).isInFirstFlight()) {
+        ConfirmedWatches.answer(ordered.get(at), reply);
+      }
+      return;
+    }
     BatchQueue queue = at >= 0 ? ordered : reads;
     at = at >= 0 ? at : reads.find(serial);
     if (at < 0) {
@@ -565,7 +571,7 @@ public final class GroupLink {
 
   private void refused(Batch batch, int at, int node, Status status, int hint, long now) {
     switch (status) {
-      case OK -> throw new IllegalArgumentException("not a refusal");
+      case OK, LOGGED -> throw new IllegalArgumentException("not a refusal");
       case NOT_LEADER, UNSETTLED -> {
         if (leaderCache.leader() == node || leaderCache.leader() == 0) {
           groupQueue.takeBack();

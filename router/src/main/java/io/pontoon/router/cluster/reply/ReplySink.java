@@ -5,6 +5,26 @@ package io.pontoon.router.cluster.reply;
  * added the command.
  */
 public interface ReplySink {
+  /** For a command whose outcome no client waits for. */
+  ReplySink IGNORED =
+      new ReplySink() {
+        @Override
+        public void onReply(byte[] from, int offset, int length) {}
+
+        @Override
+        public void onError(Failure failure) {}
+
+        @Override
+        public boolean isForClient() {
+          return false;
+        }
+
+        @Override
+        public ReplyConsumer consumer() {
+          return ReplyConsumer.IN_PLACE;
+        }
+      };
+
   /** The whole reply in RESP. The array is valid until the loop's tick ends. */
   void onReply(byte[] from, int offset, int length);
 

@@ -31,6 +31,11 @@ abstract class DistantScenario extends Scenario {
   String last;
 
   final void start(Layout layout) {
+    start(layout, false);
+  }
+
+  /** {@code isNear}: whether the routers have no delay to the first group's leader. */
+  final void start(Layout layout, boolean isNear) {
     int groups = layout == Layout.ONE_GROUP ? 1 : 2;
     LeaderPlacement leaders =
         layout == Layout.TWO_LEADERS ? LeaderPlacement.SPREAD : LeaderPlacement.AUTO;
@@ -46,10 +51,14 @@ abstract class DistantScenario extends Scenario {
                   .with(NodeConfig.RAFT_ELECTION_TIMEOUT, 1_000)
                   .with(PlacementConfig.LEADERS, leaders));
     }
+    pass(isNear ? 10 * SECOND : 0);
+    List<SimProcess> near = isNear ? List.of(leader(1), router(1), router(2)) : List.of();
     for (SimProcess from : world.processes()) {
       for (SimProcess to : world.processes()) {
         LinkShape distant = LinkShape.IDEAL.withDelay(TRIP / 2);
-        world.network().shapes().impair(from, to, distant, 3_600 * SECOND);
+        if (!near.contains(from) || !near.contains(to)) {
+          world.network().shapes().impair(from, to, distant, 3_600 * SECOND);
+        }
       }
     }
     pass(20 * SECOND);

@@ -3,8 +3,11 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -36,27 +39,46 @@ final class RoundTripsTest extends DistantScenario {
     String multi = "MULTI; INCR %s; INCR %s; EXEC".formatted(first, last);
     String sets = "SET %s 1; SET %s 1".formatted(first, last);
     IntFunction<String> either = i -> i % 3 == 0 ? first : last;
-    IntFunction<String> mixed = i -> i % 2 == 0 ? "GET " + first : "SET " + last + " 1";
+    IntFunction<String> mixed = this::tenthWrites;
 
-    // The numbers are the trips in each layout.
+    // The numbers are the trips in each layout. A command that joins a run in flight waits for
+    // the next part, which adds a fifth of a trip.
     row("GET", () -> alone("GET " + first), 1, 1, 1);
     row("MGET", () -> alone("MGET " + both), 1, 1, 1);
     row("SET", () -> alone("SET " + first + " 1"), 2, 2, 2);
     row("two SETs in a pipeline", () -> alone(sets), 2, 2, 3);
     row("MULTI", () -> alone(multi), 2, 2, 2);
     row("a script after a pause", () -> alone("EVAL " + SCRIPT + " 2 " + both), 3, 5, 5);
-    row("WATCH, GET, MULTI", () -> alone("WATCH " + first, "GET " + first, multi), 5, 5, 5);
+    row("WATCH, GET, MULTI", () -> alone("WATCH " + first, "GET " + first, multi), 4, 4, 4);
     row("waking BRPOP", () -> waking(last), 2, 2, 2);
     row("waking BRPOP of two lists", () -> waking(first, last), 2, 4, 4);
     row("a GET each millisecond", () -> arriving(i -> "GET " + either.apply(i)), 1, 1, 1);
     row(
         "a SET each millisecond",
         () -> arriving(i -> "SET " + either.apply(i) + " 1"),
-        2,
-        3.4,
-        4.5);
-    row("GETs among SETs", () -> arriving(mixed), 2, 3, 4.5);
+        2.2,
+        2.2,
+        3.2);
+    row("GETs among SETs", () -> arriving(mixed), 2.2, 2.2, 3.2);
+    row("50 callers: GET", () -> fifty(i -> "GET " + random(i)), 1, 1, 1);
+    row("50 callers: SET", () -> fifty(i -> "SET " + random(i) + " 1"), 2.2, 2.2, 3.2);
+    row("50 callers: 10 % SET", () -> fifty(this::tenthWrites), 2.2, 2.2, 3.2);
+    row("50 callers: MULTI", () -> fifty(this::twoSets), 2.2, 2, 2);
     assertEquals(List.of(), differences);
+  }
+
+  /** A key of either group. */
+  private String random(int number) {
+    return "{%s}%d".formatted(new SplittableRandom(number).nextBoolean() ? first : last, number);
+  }
+
+  private String tenthWrites(int call) {
+    boolean writes = new SplittableRandom(~call).nextInt(10) == 0;
+    return writes ? "SET " + random(call) + " 1" : "GET " + random(call);
+  }
+
+  private String twoSets(int call) {
+    return "MULTI; SET %s 1; SET %s 1; EXEC".formatted(random(2 * call), random(2 * call + 1));
   }
 
   private void row(String name, DoubleSupplier operation, double... expected) {
@@ -91,21 +113,43 @@ final class RoundTripsTest extends DistantScenario {
     return trips;
   }
 
-  /** Sends a command each millisecond on one connection, and returns their mean duration. */
+  /** Sends a command each millisecond on one connection, and returns their median duration. */
   private double arriving(IntFunction<String> command) {
-    int count = 400;
+    double[] trips = new double[1_000];
     List<Supplier<String>> replies = new ArrayList<>();
-    long waited = 0;
-    for (int answered = 0; answered < count; waited += (replies.size() - answered) * MILLI) {
-      if (replies.size() < count) {
+    long began = world.time();
+    for (int answered = 0; answered < trips.length; ) {
+      if (replies.size() < trips.length) {
         replies.addAll(send(command.apply(replies.size())));
       }
       pass(MILLI);
-      while (answered < replies.size() && replies.get(answered).get() != null) {
-        assertFalse(replies.get(answered++).get().startsWith("-"));
+      for (; answered < replies.size() && replies.get(answered).get() != null; answered++) {
+        assertFalse(replies.get(answered).get().startsWith("-"));
+        trips[answered] = tripsSince(began + answered * MILLI);
       }
     }
-    return (double) waited / count / TRIP;
+    Arrays.sort(trips);
+    return trips[trips.length / 2];
+  }
+
+  /** Fifty callers share one connection, and each calls again at once. Returns a call's time. */
+  private double fifty(IntFunction<String> call) {
+    ArrayDeque<Supplier<String>> waiting = new ArrayDeque<>();
+    int calls = 0;
+    int counted = 0;
+    for (int millis = 0; millis < 2_000; millis++) {
+      int free = millis < 50 ? 1 : 0;
+      for (; !waiting.isEmpty() && waiting.getFirst().get() != null; free++) {
+        assertFalse(waiting.removeFirst().get().startsWith("-"));
+        counted += millis < 400 ? 0 : 1;
+      }
+      for (; free > 0; free--) {
+        waiting.add(send(call.apply(calls++)).getLast());
+      }
+      pass(MILLI);
+    }
+    finish(List.copyOf(waiting));
+    return 50.0 * 1_600 * MILLI / counted / TRIP;
   }
 
   private double tripsSince(long began) {

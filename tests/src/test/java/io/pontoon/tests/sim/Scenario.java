@@ -90,7 +90,9 @@ public abstract class Scenario {
 
   @AfterEach
   final void close() {
-    world.close();
+    if (world != null) {
+      world.close();
+    }
   }
 
   public final SimRouter router(int number) {

@@ -5,9 +5,11 @@ import java.util.List;
 /** Mutation variants for the order of a connection's pipeline. */
 final class RunVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.PipelineSimulation";
+  static final String SCENARIOS = "io.pontoon.tests.sim.DistantScenarios";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
-  private static final String PIPELINE = "router/src/main/java/io/pontoon/router/pipeline/";
+  private static final String ROUTER = "router/src/main/java/io/pontoon/router/";
+  private static final String PIPELINE = ROUTER + "pipeline/";
   private static final String ORDER = "^connection order";
 
   private RunVariants() {}
@@ -86,4 +88,43 @@ final class RunVariants {
                   30,
                   ORDER)
               .under("packed-leaders", 3));
+
+  static final List<Variant> IN_SCENARIOS =
+      List.of(
+          Variant.of(
+                  "a continued read passes an earlier write",
+                  ROUTER + "request/ClientSession.java",
+                  "flags(spec, more), !spec.isWrite());",
+                  "flags(spec, 0), false);",
+                  1,
+                  "expected: <.new>")
+              .under("ContinuedRunsTest#aReadDoesNotPassAnEarlierWrite", 0),
+          Variant.of(
+                  "a resent read sees a later write",
+                  PIPELINE + "RunPlan.java",
+                  "(kind == Kind.ALONE && isPlainRead) ? count : 0",
+                  "kind == Kind.ALONE ? count : 0",
+                  1,
+                  "expected: <.old>")
+              .andIn(
+                  ROUTER + "cluster/group/GroupLink.java",
+                  "!reads.hasUpTo(batch.afterReads)",
+                  "true")
+              .under("ContinuedRunsTest#aResentReadDoesNotSeeALaterWrite", 0),
+          Variant.of(
+                  "a watch is confirmed behind a change of its key",
+                  NODE + "replica/machine/RunState.java",
+                  "!footprint.of(spec, 0, args).conflicts(locked)",
+                  "true",
+                  1,
+                  "expected: <.new>")
+              .under("EarlyWatchTest#aReadShowsAChangeThatPrecedesTheWatchInTheLog", 0),
+          Variant.of(
+                  "a lost watch begins again when its batch is resent",
+                  ROUTER + "cluster/group/ConfirmedWatches.java",
+                  "        disarm(args);\n",
+                  "",
+                  1,
+                  "EXEC has missed a change")
+              .under("EarlyWatchTest#aLostWatchIsNotTakenUpLater", 0));
 }

@@ -172,7 +172,9 @@ class VariantsTest {
 
   @TestFactory
   Stream<DynamicTest> ofRunsAreCaught() {
-    return hunts(RUNS, RunVariants.SIMULATION, RunVariants.ALL);
+    return Stream.concat(
+        hunts(RUNS, RunVariants.SIMULATION, RunVariants.ALL),
+        hunts(RUNS, RunVariants.SCENARIOS, RunVariants.IN_SCENARIOS));
   }
 
   @TestFactory
@@ -337,6 +339,7 @@ class VariantsTest {
                 MessageVariants.ALL,
                 ScriptVariants.ALL,
                 RunVariants.ALL,
+                RunVariants.IN_SCENARIOS,
                 RaceVariants.ALL,
                 ArchiveVariants.ALL,
                 SearchVariants.ALL,

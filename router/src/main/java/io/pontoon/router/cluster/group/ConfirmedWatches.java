@@ -45,9 +45,9 @@ final class ConfirmedWatches {
     }
   }
 
-  /** The command then adds its keys to a watch that does not exist. */
+  /** With another ID and a count that is not 0, the command adds keys to no existing watch. */
   private static void disarm(Args watch) {
     watch.array()[watch.offset(0)] ^= 1;
-    watch.array()[watch.offset(1)] = '1';
+    watch.array()[watch.offset(1)] = '-';
   }
 }

@@ -2,10 +2,14 @@ package io.pontoon.tests.sim.oracle;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.tests.sim.SimWorld;
 import java.util.HashMap;
@@ -19,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Excuses {
+  private static final int WATCH = CommandTable.standard().internal("watch").id();
   private static final long NEVER = Long.MIN_VALUE;
 
   /** Without a disruption, every process learns of a change in the cluster within this time. */
@@ -32,6 +37,9 @@ final class Excuses {
 
   /** When a replica last appended an entry that may cancel a WATCH in any slot. */
   private long droppedAt = NEVER;
+
+  /** When a replica last appended a resent, confirmed watch of each key. */
+  private final Map<String, Long> resentAt = new HashMap<>();
 
   private boolean haveRulesChanged;
 
@@ -53,6 +61,20 @@ final class Excuses {
       } else if (reader.kind() == LogPayload.ALLOWANCE
           && Allowance.read(reader.content()).heapBytes() < Long.MAX_VALUE) {
         droppedAt = world.now();
+      } else if (reader.kind() == LogPayload.BATCH) {
+        noteResentWatches(reader.commands());
+      }
+    }
+  }
+
+  /** A router marks a watch that it resends after the leader has confirmed it; it may be lost. */
+  private void noteResentWatches(EncodedCommands commands) {
+    Args args = new Args();
+    for (int i = 0, at = commands.from(); i < commands.count(); i++) {
+      boolean isWatch = CommandCodec.id(commands.bytes(), at) == WATCH;
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
+      for (int key = 2; isWatch && args.is(1, "-") && key < args.count(); key++) {
+        resentAt.put(args.text(key), world.now());
       }
     }
   }
@@ -70,7 +92,7 @@ final class Excuses {
             map == null
                 ? world.now()
                 : movedAt.getOrDefault(map.slotOf(key.getBytes(ISO_8859_1)), NEVER);
-        last = Math.max(last, moved);
+        last = Math.max(last, Math.max(moved, resentAt.getOrDefault(key, NEVER)));
       }
       operation.mayLoseWatch = mayAffect(last, watch.sentAt, operation.endedAt);
     }

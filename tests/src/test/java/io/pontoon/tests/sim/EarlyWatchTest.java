@@ -1,0 +1,92 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A WATCH that is confirmed before its commit still notices every later change. */
+@Tag("integration")
+final class EarlyWatchTest extends DistantScenario {
+  private SimNode leader;
+
+  /** Reads and watches then reach the leader long before an entry is committed. */
+  private void startBesideLeader() {
+    start(Layout.ONE_GROUP, true);
+    leader = leader(1);
+    finish(send("SET " + first + " old"));
+  }
+
+  private void watchEarly() {
+    long began = world.time();
+    finish(send("WATCH " + first));
+    assertTrue(world.time() - began < TRIP / 2, "WATCH has waited for its commit");
+  }
+
+  private List<Supplier<String>> change() {
+    return send(client(), router(2), "SET " + first + " new");
+  }
+
+  private boolean executes() {
+    finish(send("MULTI; INCR " + last + "; EXEC"));
+    return finish(send("EXISTS " + last)).equals(":1");
+  }
+
+  @Test
+  void anUnchangedKeyCostsOneRound() {
+    startBesideLeader();
+    long began = world.time();
+    watchEarly();
+    assertEquals("$old", finish(send("GET " + first)));
+    assertTrue(executes());
+    assertTrue(world.time() - began < 3 * TRIP / 2);
+  }
+
+  @Test
+  void aLaterChangeFailsTheWatch() {
+    startBesideLeader();
+    watchEarly();
+    finish(change());
+    assertFalse(executes());
+  }
+
+  @Test
+  void aReadShowsAChangeThatPrecedesTheWatchInTheLog() {
+    startBesideLeader();
+    change();
+    pass(TRIP / 8);
+    finish(send("WATCH " + first));
+    assertEquals("$new", finish(send("GET " + first)));
+    assertTrue(executes());
+  }
+
+  @Test
+  void aWatchSurvivesItsLeaderOnceTheEntryHasLeft() {
+    startBesideLeader();
+    watchEarly();
+    pass(3 * TRIP / 4);
+    leader.die(SimProcess.End.KILLED);
+    assertTrue(executes());
+  }
+
+  /** The router resends the watch's batch only after another client has changed the key. */
+  @Test
+  void aLostWatchIsNotTakenUpLater() {
+    startBesideLeader();
+    for (SimNode node : world.nodes()) {
+      if (!node.equals(leader)) {
+        separate(node, leader);
+        separate(node, router(1));
+      }
+    }
+    watchEarly();
+    separate(leader, router(2));
+    finish(change());
+    world.network().heal();
+    assertFalse(executes(), "EXEC has missed a change");
+  }
+}

@@ -83,9 +83,17 @@
  *       changed are repeated. Rounds: one to the leaders, rarely more.
  * </ul>
  *
- * <p>A run for one group may continue in later batches before it has replies. Each such part begins
- * with {@code follow_command}, which names the last command of the part before it. The group skips
- * the part unless its session's kept replies show that it has executed that command.
+ * <p>A run may continue in later batches before it has replies. In each group such a part begins
+ * with {@code follow_command}, which names the run's last command there. The group skips the part
+ * unless its session's kept replies show that it has executed that command.
+ *
+ * <p>A part of a reserved run is sent after all earlier parts, and only if they had all their keys,
+ * so the parts are ordered like one run. Its own reservation may overlap theirs: a session can have
+ * several open reservations, each for one sequence number. With several leaders, a write that must
+ * follow one in another group therefore takes one round trip more than {@code SET}.
+ *
+ * <p>Two other ways to order groups were rejected. With timestamps on batches, one stalled router
+ * stops its groups. A round for each change of group is as slow as no pipeline.
  *
  * <p>A {@code PUBLISH} is sent with the run if that is for the group of slot 0, and after it
  * otherwise.

@@ -39,6 +39,7 @@ final class Client implements Runnable {
   private static final int CONNECT_MILLIS = 1_000;
   private static final long RECONNECT_NANOS = 50_000_000;
   private static final long BEHIND_MAX_NANOS = 200_000_000;
+  private static final long SHARED_GAP_NANOS = Delay.MILLIS * 1_000_000L;
   private static final int AT_ONE_GROUP = 500;
   private static final int ONE_OLD_KEY_IN = 40;
 
@@ -53,6 +54,7 @@ final class Client implements Runnable {
   private int address;
   private int asked;
   private long due;
+  private boolean isShared;
 
   /**
    * @param number from 0; the odd ones pipeline
@@ -83,6 +85,11 @@ final class Client implements Runnable {
     }
   }
 
+  /** Makes a client that pipelines send each command by itself, to any group. */
+  void share(boolean connection) {
+    isShared = connection && processes.length > 1;
+  }
+
   @Override
   public void run() {
     due = Clock.system().monotonicNanos();
@@ -106,21 +113,25 @@ final class Client implements Runnable {
     awaitTurn(count);
     List<Ask> asks = new ArrayList<>();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    for (int i = 0; i < count; i++) {
-      Ask ask = next();
-      asks.add(ask);
-      bytes.writeBytes(RespConnection.encode(words(ask)));
-      history.invoke(processes[i], f(ask), ask.key(), ask.value());
-    }
     int answered = 0;
     try {
-      connection.send(bytes.toByteArray());
+      for (int i = 0; i < count; i++) {
+        Ask ask = next();
+        asks.add(ask);
+        bytes.writeBytes(RespConnection.encode(words(ask)));
+        history.invoke(processes[i], f(ask), ask.key(), ask.value());
+        if (isShared || i == count - 1) {
+          connection.send(bytes.toByteArray());
+          bytes.reset();
+          LockSupport.parkNanos(i == count - 1 ? 0 : random.nextLong(SHARED_GAP_NANOS));
+        }
+      }
       for (; answered < count; answered++) {
         settle(answered, asks.get(answered), connection.read());
       }
     } catch (UncheckedIOException e) {
       boolean late = e.getCause() instanceof SocketTimeoutException;
-      for (int i = answered; i < count; i++) {
+      for (int i = answered; i < asks.size(); i++) {
         unknown(i, asks.get(i), late ? "no answer in time" : "connection lost");
       }
       throw e;
@@ -137,7 +148,8 @@ final class Client implements Runnable {
 
   /** Stays with one group for some time, so that where one does not answer the others are asked. */
   private Ask next() {
-    int group = 1 + asked++ / AT_ONE_GROUP % keys.groups();
+    int group =
+        1 + (isShared ? random.nextInt(keys.groups()) : asked++ / AT_ONE_GROUP % keys.groups());
     if (random.nextInt(ONE_OLD_KEY_IN) == 0) {
       String old = keys.any(group, random);
       if (old != null) {

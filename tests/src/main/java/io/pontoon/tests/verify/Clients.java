@@ -27,6 +27,7 @@ final class Clients {
   private final Keys keys;
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
+  private boolean areShared;
 
   /**
    * @param addresses where clients may connect now; never empty
@@ -43,6 +44,11 @@ final class Clients {
     this.keys = keys;
   }
 
+  /** Whether the clients that pipeline act as several callers on one connection. */
+  void share(boolean connections) {
+    areShared = connections;
+  }
+
   /**
    * @param perSecond commands of all clients together; 0: as many as they can
    */
@@ -52,6 +58,7 @@ final class Clients {
       Client client =
           new Client(
               i, addresses, answerMillis, pause, history, keys, random.split(), () -> stopped);
+      client.share(areShared);
       threads.add(Thread.ofPlatform().daemon().name("client-" + i).start(client));
     }
   }

@@ -41,7 +41,9 @@ public record Plan(
     /** A Redis follows a mirror of the archive, and is compared with the cluster at the end. */
     MIRROR,
     /** The nodes get more data than memory. */
-    COLD_VALUES
+    COLD_VALUES,
+    /** Frames are delayed, and clients that pipeline share their connection among callers. */
+    DELAY
   }
 
   /**
@@ -112,6 +114,9 @@ public record Plan(
     all.put(NodeConfig.LANES.name(), "2");
     // Pins leave few transactions that span groups, so they are tried with the other slot moves.
     all.put("placement.pins", kinds.contains(Fault.Kind.MEMBER) ? "auto" : "manual");
+    if (features.contains(Feature.DELAY)) {
+      all.put("fault.command", "on");
+    }
     all.putAll(settings);
     settings = java.util.Collections.unmodifiableMap(all);
   }

@@ -89,9 +89,11 @@ final class Proof {
             plan.has(Plan.Feature.ARCHIVE) ? new Archiving(dir, router, plan.seconds()) : null;
         Mirroring mirroring =
             plan.has(Plan.Feature.MIRROR) ? new Mirroring(dir, router, archiving) : null;
+        Delay delay = plan.has(Plan.Feature.DELAY) ? new Delay(world.routers()) : null;
         Growth growth = Growth.isNeededBy(plan) ? new Growth(world.routers(), plan) : null) {
       writer.nemesis("seed", Long.toString(plan.seed()));
       Clients clients = new Clients(world::routers, plan.answerMillis(), writer, keys);
+      clients.share(delay != null);
       clients.start(plan.clients(), plan.rate(), random.split());
       SeveralKeysClients severalKeys =
           new SeveralKeysClients(world::routers, plan.answerMillis(), plan.severalKeys());
@@ -102,6 +104,9 @@ final class Proof {
       clients.stop();
       severalKeys.stop();
       judgeReturn(took);
+      if (delay != null && !delay.hasBegun()) {
+        objections.add("the nodes have never confirmed the delay");
+      }
       if (growth != null) {
         growth.judge(world.nodeLogs(), remarks::add, objections::add);
       }

@@ -132,6 +132,13 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   private boolean coldValues;
 
   @Option(
+      names = "--delay",
+      description =
+          "Delay every frame to a node by 2 ms, as between zones. The clients that pipeline then"
+              + " send to all groups while their earlier commands are in flight.")
+  private boolean delay;
+
+  @Option(
       names = "--seed",
       paramLabel = "S",
       description = "The random seed (default: a new one each time).")
@@ -256,6 +263,9 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
     }
     if (coldValues) {
       features.add(Plan.Feature.COLD_VALUES);
+    }
+    if (delay) {
+      features.add(Plan.Feature.DELAY);
     }
     return features;
   }

@@ -97,6 +97,7 @@ final class EmptyFounderTest extends Scenario {
   @Test
   void itWaitsForSeedsThatAreDown() {
     grow(1, true);
+    world.routers().forEach(router -> separate(router, node(1)));
     stop(node(2));
     stop(node(3));
     restartEmpty(node(1));
@@ -105,6 +106,7 @@ final class EmptyFounderTest extends Scenario {
 
     node(2).start();
     node(3).start();
+    world.network().heal();
     assertRejoins();
   }
 

@@ -13,12 +13,17 @@ public final class RoundTime {
   public static final int PARTS = 8;
 
   private static final long SPACING_NANOS_MIN = 500_000;
+
+  /** A window ends after so many rounds, or sooner if they add up to so much time. */
   private static final int WINDOW = 64;
+
+  private static final long WINDOW_NANOS = 300_000_000;
 
   private final long slowNanos;
   private long earlier = Long.MAX_VALUE;
   private long current = Long.MAX_VALUE;
   private int samples;
+  private long sum;
 
   private RoundTime(long slowNanos) {
     this.slowNanos = slowNanos;
@@ -36,10 +41,12 @@ public final class RoundTime {
 
   public void add(long nanos) {
     current = Math.min(current, nanos);
-    if (++samples == WINDOW) {
+    sum += nanos;
+    if (++samples == WINDOW || (sum > WINDOW_NANOS && samples >= PARTS)) {
       earlier = current;
       current = Long.MAX_VALUE;
       samples = 0;
+      sum = 0;
     }
   }
 

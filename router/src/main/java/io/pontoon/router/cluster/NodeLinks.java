@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster;
 
 import io.pontoon.common.protocol.NodesDown;
+import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.NodeInfo;
@@ -126,5 +127,13 @@ public final class NodeLinks {
         return;
       }
     }
+  }
+
+  /** A number for the lane that has a group's replica on a node; 0 if that is not known. */
+  public long laneOf(int node, int group) {
+    NodeLink link = find(node);
+    return link == null || link.lanes() == 0
+        ? 0
+        : ((long) node << Integer.SIZE) | ClientPorts.lane(group, link.lanes());
   }
 }

@@ -1,6 +1,5 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.GroupLinks;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -94,10 +93,9 @@ public final class ReserveRounds {
   /** A number for the lane that leads a group; 0 if a joint round cannot go there now. */
   public long laneOf(int group) {
     GroupLink reserved = groups.findReserved(group);
-    NodeLink node = reserved == null ? null : nodes.find(groups.find(group).leader());
-    return node == null || node.lanes() == 0 || !reserved.mayJoinRound() || joint.isPaused()
+    return reserved == null || !reserved.mayJoinRound() || joint.isPaused()
         ? 0
-        : (long) node.node() << Integer.SIZE | ClientPorts.lane(group, node.lanes());
+        : nodes.laneOf(groups.find(group).leader(), group);
   }
 
   /** Whether one node should lead all groups, and has only one lane. */

@@ -64,6 +64,9 @@ final class Pipeline implements CommandQueue {
   /** For so many runs, reads are not continued, because that has made some repeat. */
   int unorderedReads;
 
+  /** The length of the next such pause. */
+  int readPause;
+
   /** Until this time, runs reserve their keys so that they can continue in any group. */
   long reservesUntil;
 

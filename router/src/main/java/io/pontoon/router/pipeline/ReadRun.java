@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * cannot be shown, and the remaining reads are repeated.
  *
  * <p>A run that is continued has one such object for each part. A part delivers its replies after
- * the part before it. Behind a change, it must have read the same group at no earlier log index.
+ * the part before it. Behind a change, it must have read the same group at no earlier log index, or
+ * the same lane in no earlier cycle.
  */
 @NullMarked
 final class ReadRun {
@@ -37,8 +38,8 @@ final class ReadRun {
    */
   private static final int HELD_BYTES_MAX = 1024;
 
-  /** After a part had to be repeated, so many runs are not continued. */
-  private static final int PAUSED_RUNS = 32;
+  /** While parts keep being repeated, up to so many runs in a row are not continued. */
+  private static final int PAUSED_RUNS_MAX = 32;
 
   private final Pipeline pipeline;
   private final HeldReads held;
@@ -99,6 +100,9 @@ final class ReadRun {
 
   /** The latest moment of any read since the first read with changed keys. */
   private long latestMoment;
+
+  /** The lane that has served all those reads from its current state; 0 if there is none. */
+  private long changedLane;
 
   private enum State {
     AWAITED,
@@ -167,6 +171,11 @@ final class ReadRun {
   private void arrived(Read read, State state, byte[] from, int offset, int length) {
     ReplySource source = pipeline.client.clusterClient().replySource();
     read.index = source.isNow() && source.group() == read.step.group ? source.index() : -1;
+    boolean isCurrent = read.index >= 0 && read.moment != 0;
+    read.lane =
+        isCurrent
+            ? pipeline.client.clusterClient().nodes().laneOf(source.node(), source.group())
+            : 0;
     if (!read.step.is(StepTrait.REACHES_LINKS)
         || !(Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys refusal)) {
       completed(read, state, from, offset, length);
@@ -208,6 +217,9 @@ final class ReadRun {
   private @Nullable ReadRun end() {
     int limit = valid < reads.length ? 2 * valid : 2 * pipeline.readLimit;
     pipeline.readLimit = keepsLimit ? pipeline.readLimit : Math.clamp(limit, 2, RunPlan.STEPS_MAX);
+    if (!isCut && run.part > Continuations.PARTS_MAX) {
+      pipeline.readPause = 0;
+    }
     ReadRun later = next;
     if (later == null || isCut) {
       run.close();
@@ -227,6 +239,8 @@ final class ReadRun {
     }
     isBehindChange = before.isBehindChange;
     changedGroup = before.changedGroup;
+    changedLane = before.changedLane;
+    latestMoment = before.latestMoment;
     earlierIndex = before.latestIndex;
     latestIndex = earlierIndex;
     if (!isHolding) {
@@ -328,28 +342,42 @@ final class ReadRun {
     if (read.state == State.FAILED || (!isBehindChange && read.state != State.CHANGED)) {
       return true;
     }
-    if (earlierIndex >= 0 && (group == 0 || group != changedGroup || read.index < earlierIndex)) {
-      pipeline.unorderedReads = PAUSED_RUNS;
-      keepsLimit = true;
-      return false;
-    }
-    latestIndex = Math.max(latestIndex, read.index < 0 ? Long.MAX_VALUE : read.index);
+    boolean isSameGroup = group != 0 && group == changedGroup;
+    boolean isSameLane = read.lane != 0 && read.lane == changedLane;
     if (!isBehindChange) {
       isBehindChange = true;
       changedGroup = group;
       changedMoment = read.moment;
-    } else if (group == 0 || group != changedGroup) {
-      if (read.moment == 0 || read.moment != changedMoment) {
-        return false;
-      }
-      changedGroup = 0;
-    } else if (read.moment != 0 && read.moment < latestMoment) {
-      return false; // This read's batch has overtaken an earlier batch.
-    } else if (read.moment != changedMoment) {
-      changedMoment = 0;
+      changedLane = read.lane;
+    } else if ((isSameLane && read.moment >= latestMoment) || isAsRecent(read, isSameGroup)) {
+      changedGroup = isSameGroup ? group : 0;
+      changedMoment = read.moment == changedMoment ? changedMoment : 0;
+      changedLane = isSameLane ? changedLane : 0;
+    } else {
+      pauseContinuing();
+      return false;
     }
+    latestIndex = Math.max(latestIndex, read.index < 0 ? Long.MAX_VALUE : read.index);
     latestMoment = Math.max(latestMoment, read.moment);
     return true;
+  }
+
+  /** Whether a read behind a change is in order by its group's log or by a common moment. */
+  private boolean isAsRecent(Read read, boolean isSameGroup) {
+    if (!isSameGroup) {
+      return earlierIndex < 0 && read.moment != 0 && read.moment == changedMoment;
+    }
+    boolean hasOvertaken = read.moment != 0 && read.moment < latestMoment;
+    return !hasOvertaken && (earlierIndex < 0 || read.index >= earlierIndex);
+  }
+
+  /** A repeated part costs a round trip, so runs stop being continued if that recurs. */
+  private void pauseContinuing() {
+    if (earlierIndex >= 0) {
+      pipeline.unorderedReads = pipeline.readPause;
+      pipeline.readPause = Math.clamp(2L * pipeline.readPause, 2, PAUSED_RUNS_MAX);
+      keepsLimit = true;
+    }
   }
 
   private static final byte[] NONE = {};
@@ -391,6 +419,9 @@ final class ReadRun {
 
     /** The log index at which its group has read it; -1 if that is not known. */
     long index = -1;
+
+    /** The lane that has read it from its current state; 0 if that is not known. */
+    long lane;
 
     /** Whether this read has also read linked keys, which may be in any group. */
     boolean isLinked;

@@ -61,10 +61,23 @@ final class RoundTripsTest extends DistantScenario {
         3.2);
     row("GETs among SETs", () -> arriving(mixed), 2.2, 2.2, 3.2);
     row("50 callers: GET", () -> fifty(i -> "GET " + random(i)), 1, 1, 1);
+    row("the same beside writers", this::fiftyBesideWriter, 1, 1, 2);
     row("50 callers: SET", () -> fifty(i -> "SET " + random(i) + " 1"), 2.2, 2.2, 3.2);
     row("50 callers: 10 % SET", () -> fifty(this::tenthWrites), 2.2, 2.2, 3.2);
     row("50 callers: MULTI", () -> fifty(this::twoSets), 2.2, 2, 2);
     assertEquals(List.of(), differences);
+  }
+
+  /** Other clients keep changing the keys that are read. */
+  private double fiftyBesideWriter() {
+    SplittableRandom keys = new SplittableRandom(1);
+    return fifty(
+        call -> {
+          if (call % 25 == 0) {
+            ask(router(2), "SET " + random(keys.nextInt(100)) + " 1", null);
+          }
+          return "GET " + random(keys.nextInt(100));
+        });
   }
 
   /** A key of either group. */

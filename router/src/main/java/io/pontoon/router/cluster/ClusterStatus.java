@@ -56,9 +56,6 @@ public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotal
   /** The reason for the silence of a node at whose address another cluster answers. */
   public static final String OTHER_CLUSTER = "member of another cluster";
 
-  /** The reason for the silence of a node whose memory and disk for cold values are both full. */
-  public static final String WAITS_FOR_DISK = "waits for disk space";
-
   /** Before there is a map. */
   static final ClusterStatus NOBODY = new ClusterStatus(null, List.of());
 
@@ -84,6 +81,12 @@ public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotal
    * @param status null when it did not reply
    * @param silence why it did not, in a few words; empty when it did
    * @param connected whether there was a connection
+   * @param waitsForDisk whether it is silent because its memory and its disk are both full
    */
-  public record Answer(NodeInfo node, NodeStatus status, String silence, boolean connected) {}
+  public record Answer(
+      NodeInfo node, NodeStatus status, String silence, boolean connected, boolean waitsForDisk) {
+    public Answer(NodeInfo node, NodeStatus status, String silence, boolean connected) {
+      this(node, status, silence, connected, false);
+    }
+  }
 }

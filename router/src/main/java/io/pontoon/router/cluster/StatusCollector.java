@@ -168,11 +168,12 @@ final class StatusCollector {
     for (NodeInfo node : ended.map.nodes()) {
       NodeStatus status = ended.answers.get(node.id());
       String silence = status != null ? "" : ended.silent.getOrDefault(node.id(), NO_ANSWER);
-      if (status == null && waitingForDisk.contains(node.id())) {
-        silence = ClusterStatus.WAITS_FOR_DISK;
+      boolean waitsForDisk = status == null && waitingForDisk.contains(node.id());
+      if (waitsForDisk) {
+        silence = "waits for disk space";
       }
       boolean connected = status != null || !ended.silent.containsKey(node.id());
-      answers.add(new ClusterStatus.Answer(node, status, silence, connected));
+      answers.add(new ClusterStatus.Answer(node, status, silence, connected, waitsForDisk));
     }
     ClusterStatus result = new ClusterStatus(ended.map, answers, totals);
     if (!next.isEmpty()) {

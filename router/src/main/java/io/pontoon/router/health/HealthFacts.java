@@ -89,7 +89,7 @@ public record HealthFacts(
   /** The names of the nodes that are silent because a lane waits for disk space. */
   List<String> nodesWaitingForDisk() {
     return cluster.nodes().stream()
-        .filter(answer -> answer.silence().equals(ClusterStatus.WAITS_FOR_DISK))
+        .filter(ClusterStatus.Answer::waitsForDisk)
         .map(answer -> nodeName(answer.node().id()))
         .toList();
   }

@@ -36,7 +36,7 @@ final class ApiException extends RuntimeException {
     int status =
         switch (Failure.of(text).kind()) {
           case INDETERMINATE -> 504;
-          case BUSY, CLUSTERDOWN, TRYAGAIN, SLOTS_MOVED -> 503;
+          case BUSY, OUT_OF_ROOM, CLUSTERDOWN, TRYAGAIN, SLOTS_MOVED -> 503;
           case OOM, MISCONF -> 507;
           case WRONGPASS -> 401;
           case WRONGTYPE -> 409;

@@ -187,7 +187,8 @@ public final class CommandCounters {
         errors.containsKey(word) || errors.size() < ERROR_KINDS_MAX && word.matches("[\\w-]+");
     errors.merge(own ? word : "ERR", 1L, Long::sum);
     Failure cause = Failure.ofReply(reply, offset).cause();
-    SingleWriterCounter counter = failures[cause.kind().ordinal()];
+    SingleWriterCounter counter =
+        failures[(cause.isBusy() ? Failure.Kind.BUSY : cause.kind()).ordinal()];
     if (counter != null && !cause.isKeyspaceLimit()) {
       counter.increment();
     }

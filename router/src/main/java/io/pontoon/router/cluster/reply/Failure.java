@@ -33,13 +33,13 @@ public record Failure(Kind kind, String text) {
     for (Kind kind : Kind.values()) {
       BY_CODE.put(kind.name(), kind);
     }
-    List.of(Kind.SLOTS_MOVED, Kind.TOO_LARGE, Kind.NEEDS_OTHER_KEYS)
+    List.of(Kind.OUT_OF_ROOM, Kind.SLOTS_MOVED, Kind.TOO_LARGE, Kind.NEEDS_OTHER_KEYS)
         .forEach(kind -> BY_CODE.remove(kind.name()));
   }
 
   /**
-   * The kinds of failure. Each constant is named after its error code, except for SLOTS_MOVED,
-   * TOO_LARGE, NEEDS_OTHER_KEYS and OTHER.
+   * The kinds of failure. Each constant is named after its error code, except for OUT_OF_ROOM,
+   * SLOTS_MOVED, TOO_LARGE, NEEDS_OTHER_KEYS and OTHER.
    */
   public enum Kind {
     /** A group or the router is overloaded, or keys are locked for too long. */
@@ -70,6 +70,8 @@ public record Failure(Kind kind, String text) {
      * ERR.
      */
     NEEDS_OTHER_KEYS,
+    /** Other replies fill the memory of the router or of a node. The error code is BUSY. */
+    OUT_OF_ROOM,
     /** Any other error code. */
     OTHER
   }
@@ -80,6 +82,9 @@ public record Failure(Kind kind, String text) {
     if (signal != null) {
       return new Failure(
           signal instanceof Signal.TooLarge ? Kind.TOO_LARGE : Kind.NEEDS_OTHER_KEYS, text);
+    }
+    if (text.equals(NO_ROOM) || text.equals(LongReply.NO_ROOM)) {
+      return new Failure(Kind.OUT_OF_ROOM, text);
     }
     int space = text.indexOf(' ');
     return new Failure(
@@ -119,9 +124,13 @@ public record Failure(Kind kind, String text) {
     return kind == other;
   }
 
-  /** Whether a read has failed only because other replies fill the router's or a node's memory. */
+  /** Whether the error code is BUSY. */
+  public boolean isBusy() {
+    return kind == Kind.BUSY || isOutOfRoom();
+  }
+
   public boolean isOutOfRoom() {
-    return text.equals(NO_ROOM) || text.equals(LongReply.NO_ROOM);
+    return kind == Kind.OUT_OF_ROOM;
   }
 
   public boolean isIndeterminate() {

@@ -192,7 +192,7 @@ public final class LargeLimits {
    */
   public Failure failure(long bytes) {
     return new Failure(
-        couldTake(bytes) ? Failure.Kind.BUSY : Failure.Kind.TOO_LARGE, refusal(bytes));
+        couldTake(bytes) ? Failure.Kind.OUT_OF_ROOM : Failure.Kind.TOO_LARGE, refusal(bytes));
   }
 
   /** The error for a command or reply for which a total of {@code bytes} could not be reserved. */

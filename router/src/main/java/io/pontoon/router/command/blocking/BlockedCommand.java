@@ -466,7 +466,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
         pop.end();
       }
       boolean mayRetry =
-          failure.is(Failure.Kind.BUSY)
+          failure.isBusy()
               || (overdue != null && !unknown)
               || (failure.is(Failure.Kind.CLUSTERDOWN) && (timeout.hasStarted() || isInBurst()));
       if (isOver()) {
@@ -684,7 +684,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
    */
   void onReply(PutBacks.@Nullable Pop pop, byte[] from, int offset, int length) {
     boolean failed = ReplyScan.isError(from, offset);
-    boolean isBusy = failed && Failure.ofReply(from, offset).is(Failure.Kind.BUSY);
+    boolean isBusy = failed && Failure.ofReply(from, offset).isBusy();
     if (isDirect) {
       deliver(pop, from, offset, length);
     } else if (phase == Phase.TAKE && popForm == null) {

@@ -15,6 +15,7 @@ class FailureTest {
     assertEquals(Kind.OTHER, Failure.of("BUSYGROUP Consumer Group name already exists").kind());
     assertEquals(Kind.OTHER, Failure.of("TOO_LARGE a script's own code").kind());
     assertEquals(Kind.OTHER, Failure.of("").kind());
+    assertEquals(Kind.OUT_OF_ROOM, Failure.of(Failure.NO_ROOM).kind());
     assertEquals(Kind.TOO_LARGE, Failure.of(Signal.TooLarge.EXPIRING_FIELDS).kind());
   }
 

@@ -52,10 +52,7 @@ public final class Logging {
   /** For a process whose screen belongs to a person. */
   public static void toFile(Path file) throws StartupException {
     create(file);
-    FileAppender<ILoggingEvent> appender = new FileAppender<>();
-    appender.setFile(file.toString());
-    appender.setAppend(true);
-    start(appender);
+    start(rotating(file));
   }
 
   /** Applies the settings of {@link LogConfig}. With an empty path the log stays where it is. */

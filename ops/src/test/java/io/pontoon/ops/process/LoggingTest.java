@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.LogLevel;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +33,18 @@ class LoggingTest {
     assertEquals("part 5", Files.readString(dir.resolve("log.1")));
     assertEquals("part 3", Files.readString(dir.resolve("log.3")));
     assertFalse(Files.exists(dir.resolve("log.4")));
+  }
+
+  @Test
+  void theLogOfADevelopmentClusterIsRotated(@TempDir Path dir) throws Exception {
+    Path file = dir.resolve("log");
+    try (RandomAccessFile full = new RandomAccessFile(file.toFile(), "rw")) {
+      full.setLength(64 << 20);
+    }
+    Logging.toFile(file);
+    LoggerFactory.getLogger(LoggingTest.class).warn("one more line");
+
+    assertEquals(64 << 20, Files.size(dir.resolve("log.1")));
   }
 
   @Test

@@ -7,8 +7,9 @@ import java.util.Arrays;
  * The key that holds a cluster's function libraries, so that they are replicated, moved and backed
  * up as data is. No client can name it, and neither FLUSHALL nor eviction removes it.
  *
- * <p>Its value is a string: how often the script cache was flushed (8 bytes), how often the
- * libraries have changed (8 bytes), and the libraries as they stand in a dump file.
+ * <p>Its value is a string: how often the script cache was flushed (8 bytes), the lengths of
+ * routers' leases (2 bytes), how often the libraries have changed (6 bytes), and the libraries as
+ * they stand in a dump file.
  */
 public final class CatalogKey {
   /** Bytes before the libraries. */

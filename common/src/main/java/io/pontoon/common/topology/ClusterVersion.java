@@ -263,6 +263,9 @@ public final class ClusterVersion {
   /** From here on an approximate trim of a stream obeys {@code stream-node-max-bytes}. */
   public static final int STREAM_NODE_BYTES = 11;
 
+  /** From here on a distant router may lengthen the leases on scripts and functions. */
+  public static final int SCRIPT_LEASES = 11;
+
   /** From here on a router limits the replies that nodes send it unasked. */
   public static final int INLINE_LIMITS = 11;
 

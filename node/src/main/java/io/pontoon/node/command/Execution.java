@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
@@ -514,7 +515,8 @@ public final class Execution {
   /** The entry of the key that argument {@code i} names, or {@link Keyspace#ABSENT}. */
   public long find(int i) {
     long entry = keyspace.find(args.array(), args.offset(i), args.length(i), now);
-    if (reads) {
+    // Routers read hidden keys in the background, which must not distort the clients' hit rate.
+    if (reads && Database.of(args.array(), args.offset(i), args.length(i)) != Database.SESSIONS) {
       counts.looked(entry != Keyspace.ABSENT);
     }
     return entry;

@@ -83,6 +83,18 @@ final class Libraries {
     return from.getLong(0) == flushes && from.getLong(Long.BYTES) == version;
   }
 
+  boolean hasHeaderOf(Libraries other) {
+    return flushes == other.flushes && version == other.version;
+  }
+
+  LeaseTerms terms() {
+    return LeaseTerms.of(version);
+  }
+
+  Libraries with(LeaseTerms terms) {
+    return new Libraries(flushes, terms.storeIn(version), all());
+  }
+
   /** How often SCRIPT FLUSH was called. */
   long flushes() {
     return flushes;

@@ -40,16 +40,11 @@ import java.util.stream.IntStream;
  * The scripts and functions of the cluster, as one loop has cached them. Sources of scripts are
  * kept by the group with the lowest number, libraries in the {@link CatalogKey}.
  *
- * <p>The cache is under a lease: it counts for 100 ms from when the key's header was last asked
- * for, and whoever changes the key answers only when all leases have run out. So after FUNCTION
- * LOAD REPLACE or SCRIPT FLUSH no router begins the old code, and a call costs no round trip.
+ * <p>The cache counts only under a {@link CatalogLease}, and whoever changes the key answers only
+ * when all leases have run out. So after FUNCTION LOAD REPLACE or SCRIPT FLUSH no router begins the
+ * old code, and a call costs no round trip.
  */
 public final class ScriptCatalog {
-  private static final long LEASE_NANOS = 100_000_000;
-
-  /** A lease by a clock whose rate differs by a quarter. */
-  private static final long EXPIRY_NANOS = LEASE_NANOS * 5 / 4;
-
   private static final long CACHE_BYTES = 16 << 20;
   private static final byte[] KEY = CatalogKey.name();
   private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
@@ -60,18 +55,7 @@ public final class ScriptCatalog {
   private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCache cache = new ScriptCache(CACHE_BYTES);
   private final PrivateScripts privateScripts;
-  private Libraries libraries = Libraries.NONE;
-
-  /** When this loop learned of these libraries, monotonic nanoseconds. */
-  private long changedAt;
-
-  private long leaseEnd;
-  private boolean renews;
-
-  /** Who waits for a lease: at most one command or transaction of each client. */
-  private final List<Waiter> waiters = new ArrayList<>();
-
-  private record Waiter(long since, Runnable then, Consumer<String> failed) {}
+  private final CatalogLease lease;
 
   public ScriptCatalog(
       CommandTable table, TransactionLoop loop, RetryDriver<PlannedTransaction> planned) {
@@ -80,8 +64,7 @@ public final class ScriptCatalog {
     this.loop = loop;
     this.planned = planned;
     this.privateScripts = new PrivateScripts(loop, this::askByKey);
-    this.leaseEnd = loop.now();
-    this.changedAt = loop.now();
+    this.lease = new CatalogLease(loop, this::askByKey, cache::clear);
   }
 
   /** Whether the row is EVAL, FCALL or one of their forms. */
@@ -106,7 +89,7 @@ public final class ScriptCatalog {
   public Invocation cached(ScriptOwner owner, CommandSpec spec, Args args) {
     Script script;
     if (isFunction(spec)) {
-      script = hasLease() ? libraries.of(args.text(0)) : null;
+      script = hasLease() ? lease.libraries().of(args.text(0)) : null;
     } else {
       String sha1 = isBySha1(spec) ? args.text(0) : Script.sha1(args.bytes(0));
       boolean hasOwn = hasOwnScripts(owner);
@@ -141,6 +124,7 @@ public final class ScriptCatalog {
         };
     String numkeys = Invocation.numkeysError(args, 1, false);
     if (isFunction(spec)) {
+      lease.use();
       libraries(all -> found.accept(all.of(args.text(0))), failed);
     } else if (isBySha1(spec) && args.length(0) != 40) {
       failed.accept(NO_SCRIPT);
@@ -369,13 +353,13 @@ public final class ScriptCatalog {
 
   /** The libraries as they are now. */
   void libraries(Consumer<Libraries> then, Consumer<String> failed) {
-    withLease(() -> then.accept(libraries), failed);
+    lease.whenValid(() -> then.accept(lease.libraries()), failed);
   }
 
   /** Whether this very library is loaded, and has been for so long that all routers know it. */
   boolean isSettled(Script library) {
-    return loop.now() - changedAt > EXPIRY_NANOS
-        && libraries.all().stream().anyMatch(each -> each.sha1().equals(library.sha1()));
+    return lease.isSettled()
+        && lease.libraries().all().stream().anyMatch(each -> each.sha1().equals(library.sha1()));
   }
 
   /** Changes the libraries in a transaction; {@code change} may throw a {@link ScriptException}. */
@@ -383,6 +367,7 @@ public final class ScriptCatalog {
       Submitter session, UnaryOperator<Libraries> change, Runnable then, Consumer<String> failed) {
     CommandSpec get = table.find("get");
     Args key = Args.of(List.of(KEY));
+    Libraries[] written = new Libraries[1];
     Procedure update =
         (planner, result) ->
             planner.call(
@@ -393,7 +378,9 @@ public final class ScriptCatalog {
                 reply -> {
                   byte[] next;
                   try {
-                    next = change.apply(libraries.decode(ReplyScan.content(reply, 0))).encode();
+                    Libraries old = lease.libraries().decode(ReplyScan.content(reply, 0));
+                    written[0] = change.apply(old).with(lease.termsAfter(old));
+                    next = written[0].encode();
                   } catch (ScriptException refused) {
                     planner.cancel(refused.getMessage());
                     return;
@@ -411,94 +398,25 @@ public final class ScriptCatalog {
             get,
             key,
             update,
-            new Answer(reply -> loop.later(EXPIRY_NANOS, then), failed)));
+            new Answer(reply -> lease.awaitExpiry(written[0], then), failed)));
   }
 
   /** A SHA1 always stands for the same code, so scripts go on where no lease is to be had. */
   private void withScripts(Runnable then) {
-    if (hasLeader(groupOfKey())) {
-      withLease(then, error -> then.run());
+    if (lease.hasLeader()) {
+      lease.whenValid(then, error -> then.run());
     } else {
       then.run();
     }
   }
 
-  private void withLease(Runnable then, Consumer<String> failed) {
-    if (hasLease()) {
-      then.run();
-      return;
-    }
-    waiters.add(new Waiter(loop.now(), then, failed));
-    renew();
-  }
-
-  /** Renews a lease in its second half, so that steady calls never wait. */
   private boolean hasLease() {
-    long left = leaseEnd - loop.now();
-    if (left > 0 && left < LEASE_NANOS / 2) {
-      renew();
-    }
-    return left > 0;
-  }
-
-  private void renew() {
-    if (renews) {
-      return;
-    }
-    renews = true;
-    long end = loop.now() + LEASE_NANOS;
-    ask(
-        groupOfKey(),
-        table.find("getrange"),
-        List.of(KEY, bytes("0"), bytes(Integer.toString(CatalogKey.HEADER - 1))),
-        header -> {
-          if (libraries.hasHeader(ReplyScan.content(header, 0))) {
-            renewed(libraries, end);
-          } else {
-            ask(
-                groupOfKey(),
-                table.find("get"),
-                List.of(KEY),
-                value -> renewed(libraries.decode(ReplyScan.content(value, 0)), end),
-                this::notRenewed);
-          }
-        },
-        this::notRenewed);
-  }
-
-  private void renewed(Libraries current, long end) {
-    if (current.flushes() != libraries.flushes()) {
-      cache.clear();
-    }
-    changedAt = current.sources().equals(libraries.sources()) ? changedAt : loop.now();
-    libraries = current;
-    leaseEnd = end;
-    for (Waiter waiter : takeWaiters()) {
-      if (end - waiter.since() > 0) {
-        waiter.then().run();
-      } else {
-        withLease(waiter.then(), waiter.failed());
-      }
-    }
-  }
-
-  private void notRenewed(String error) {
-    takeWaiters().forEach(waiter -> waiter.failed().accept(error));
-  }
-
-  private List<Waiter> takeWaiters() {
-    List<Waiter> all = List.copyOf(waiters);
-    waiters.clear();
-    renews = false;
-    return all;
+    lease.use();
+    return lease.isValid();
   }
 
   private int home() {
     return loop.clusterClient().table().groups()[0];
-  }
-
-  private int groupOfKey() {
-    return loop.clusterClient().table().groupOf(KEY);
   }
 
   private boolean hasLeader(int group) {

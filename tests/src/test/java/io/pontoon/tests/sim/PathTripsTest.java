@@ -47,8 +47,8 @@ final class PathTripsTest extends DistantScenario {
       TRANSACTION->PLANNED(LINKS)    | 2 | 6 | TS.MADD A 1 1 B 1 1            | SERIES
       TRANSACTION->PLANNED(LINKS)    | 13 | 21 | RENAME A Bx                  | RULE
       PLANNED(LINKS)                 | 4 | 6 | TS.CREATERULE A B AGGREGATION sum 10 | SERIES
-      SCRIPT->PLANNED(SCRIPT)        | 3 | 3 | EVAL INCREMENTS 1 A A          | EVAL INCREMENTS 1 A A
-      SCRIPT->PLANNED(SCRIPT)        | 6 | 9 | EVAL INCREMENTS 1 A B          | EVAL INCREMENTS 1 A A
+      SCRIPT->PLANNED(SCRIPT)        | 2 | 3 | EVAL INCREMENTS 1 A A          | EVAL INCREMENTS 1 A A
+      SCRIPT->PLANNED(SCRIPT)        | 5 | 9 | EVAL INCREMENTS 1 A B          | EVAL INCREMENTS 1 A A
       """;
 
   private static Stream<List<String>> rows() {

@@ -48,7 +48,7 @@ final class RoundTripsTest extends DistantScenario {
     row("SET", () -> alone("SET " + first + " 1"), 2, 2, 2);
     row("two SETs in a pipeline", () -> alone(sets), 2, 2, 3);
     row("MULTI", () -> alone(multi), 2, 2, 2);
-    row("a script after a pause", () -> alone("EVAL " + SCRIPT + " 2 " + both), 3, 5, 5);
+    row("a script after a pause", () -> alone("EVAL " + SCRIPT + " 2 " + both), 2, 4, 4);
     row("WATCH, GET, MULTI", () -> alone("WATCH " + first, "GET " + first, multi), 4, 4, 4);
     row("waking BRPOP", () -> waking(last), 2, 2, 2);
     row("waking BRPOP of two lists", () -> waking(first, last), 2, 4, 4);

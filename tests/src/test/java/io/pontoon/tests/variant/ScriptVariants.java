@@ -10,6 +10,7 @@ final class ScriptVariants {
   private static final String PLAN =
       "router/src/main/java/io/pontoon/router/transaction/plan/Plan.java";
 
+  private static final String CATALOG = "router/src/main/java/io/pontoon/router/script/";
   private static final String DIVERGED = "^states differ";
 
   static final List<Variant> ALL =
@@ -71,6 +72,25 @@ final class ScriptVariants {
                   30,
                   "^states differ")
               .under("snapshot,kill", 6));
+
+  static final List<Variant> IN_SCENARIOS =
+      List.of(
+          Variant.of(
+                  "a stale script: a change waits only for the shortest lease",
+                  CATALOG + "CatalogLease.java",
+                  "loop.later(written.terms().expiryNanos(), then);",
+                  "loop.later(LeaseTerms.of(0).expiryNanos(), then);",
+                  1,
+                  "^a stale script")
+              .under("ScriptLeasesTest#noRouterCallsAReplacedFunction", 0),
+          Variant.of(
+                  "a stale script: a change forgets the leases before the last change",
+                  CATALOG + "LeaseTerms.java",
+                  "isSettled ? granted : granted | inherited",
+                  "granted",
+                  1,
+                  "^a stale script")
+              .under("ScriptLeasesTest#aChangeWaitsForTheLeasesBeforeAnUnfinishedChange", 0));
 
   private ScriptVariants() {}
 }

@@ -167,7 +167,9 @@ class VariantsTest {
 
   @TestFactory
   Stream<DynamicTest> ofScriptsAreCaught() {
-    return hunts(SCRIPTS, ScriptVariants.SIMULATION, ScriptVariants.ALL);
+    return Stream.concat(
+        hunts(SCRIPTS, ScriptVariants.SIMULATION, ScriptVariants.ALL),
+        hunts(SCRIPTS, RunVariants.SCENARIOS, ScriptVariants.IN_SCENARIOS));
   }
 
   @TestFactory
@@ -338,6 +340,7 @@ class VariantsTest {
                 ReadVariants.ALL,
                 MessageVariants.ALL,
                 ScriptVariants.ALL,
+                ScriptVariants.IN_SCENARIOS,
                 RunVariants.ALL,
                 RunVariants.IN_SCENARIOS,
                 RaceVariants.ALL,

@@ -142,8 +142,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   }
 
   @Override
-  public int repeats(int max) {
-    return dialogue == null ? input.repeats(max) : 0;
+  public byte[] rawCommand() {
+    return input.raw();
+  }
+
+  @Override
+  public int repeats(byte[] command, int max) {
+    return dialogue == null ? input.repeats(command, max) : 0;
   }
 
   @Override

@@ -114,9 +114,13 @@ final class ClientInput {
     return reader;
   }
 
-  /** How many exact copies of the current command have arrived behind it, up to {@code max}. */
-  int repeats(int max) {
-    byte[] command = reader.raw(REPEATED_BYTES_MAX);
+  /** The current command as it was sent; empty if it is too long to look for its copies. */
+  byte[] raw() {
+    return reader.raw(REPEATED_BYTES_MAX);
+  }
+
+  /** How many exact copies of a command have arrived behind the current one, up to {@code max}. */
+  int repeats(byte[] command, int max) {
     ByteBuffer behind = reader.unread();
     Iterator<Piece> rest = pieces.iterator();
     int matched = 0;

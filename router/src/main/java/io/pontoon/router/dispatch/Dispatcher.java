@@ -198,7 +198,7 @@ public final class Dispatcher implements CommandDispatcher {
   }
 
   private void run(ClientContext client, ClientSession session, CommandSpec named, Args args) {
-    if (client.blocked().answerIfExecuted(named)) {
+    if (client.blocked().takeIfSentAhead()) {
       return;
     }
     if (loop.pause().holds(client, named)) {

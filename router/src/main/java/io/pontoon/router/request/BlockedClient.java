@@ -9,7 +9,6 @@ import io.pontoon.router.cluster.reply.Timing;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,6 +41,12 @@ public final class BlockedClient {
     default void addTo(ClientCensus census) {}
   }
 
+  /** Commands that were sent to their group while they are still in the client's input. */
+  public interface SentAhead {
+    /** Answers the next one, now or when its reply arrives. Returns false if none is left. */
+    boolean takeNext();
+  }
+
   private final RouterLoop loop;
   private final ClientContext client;
 
@@ -71,10 +76,9 @@ public final class BlockedClient {
   /** How many batches of moves are tried even so, because its elements come in bursts. */
   private int batchesLeft;
 
-  /** The replies to its next commands, which were executed with an earlier one; null for none. */
-  private Queue<byte[]> executedAhead;
+  /** Has the outcomes of its next commands; null for none. */
+  private SentAhead sentAhead;
 
-  private CommandSpec executedCommand;
   private boolean isStopped;
 
   /**
@@ -218,6 +222,11 @@ public final class BlockedClient {
     return args;
   }
 
+  /** The error if the user may no longer run the latest command that may wait; otherwise null. */
+  public String refusal() {
+    return loop.authorization().refusal(client, command, args);
+  }
+
   /** Whether a batch of moves is likely to find elements. */
   public boolean expectsElements() {
     return !foundNothing || batchesLeft > 0;
@@ -233,35 +242,31 @@ public final class BlockedClient {
     foundNothing = found;
   }
 
-  public void executedAhead(CommandSpec spec, Queue<byte[]> replies) {
-    executedAhead = replies;
-    executedCommand = spec;
-    answerExecutedIfStopped();
+  public void sentAhead(SentAhead commands) {
+    sentAhead = commands;
   }
 
   /** The router stops, and dispatches no more commands of this connection. */
   public void routerStops() {
     isStopped = true;
     abandonPop();
-    answerExecutedIfStopped();
+    answerAheadIfStopped();
   }
 
-  private void answerExecutedIfStopped() {
-    while (isStopped && executedAhead != null && !client.isClosed()) {
-      answerIfExecuted(executedCommand);
+  /** A stopped router still owes the replies to the commands that it has sent ahead. */
+  public void answerAheadIfStopped() {
+    boolean isTaken = isStopped;
+    while (isTaken && waiting == null && !client.isClosed()) {
+      isTaken = takeIfSentAhead();
     }
   }
 
-  /** Answers the command that is being dispatched if it was executed ahead; returns whether. */
-  public boolean answerIfExecuted(CommandSpec spec) {
-    byte[] reply = executedAhead == null ? null : executedAhead.poll();
-    if (reply == null) {
-      executedAhead = null;
-      return false;
+  /** Handles the command that is being dispatched if it was sent ahead; returns whether it was. */
+  public boolean takeIfSentAhead() {
+    if (sentAhead != null && !sentAhead.takeNext()) {
+      sentAhead = null;
     }
-    client.replies().parked().add(-reply.length);
-    client.answer(client.pendingReply(spec.id()), reply, 0, reply.length);
-    return true;
+    return sentAhead != null;
   }
 
   public long ticket() {

@@ -66,11 +66,16 @@ public interface ClientTransport {
   /** Bytes of commands that were received and not yet dispatched. */
   long queryBytes();
 
+  /** The command that is being dispatched, as it was sent; empty if it is inline or long. */
+  default byte[] rawCommand() {
+    return new byte[0];
+  }
+
   /**
-   * Counts the identical commands that directly follow the current command in the client's input,
-   * up to {@code max}.
+   * Counts the copies of a {@link #rawCommand} with which the undispatched input begins, up to
+   * {@code max}.
    */
-  default int repeats(int max) {
+  default int repeats(byte[] command, int max) {
     return 0;
   }
 

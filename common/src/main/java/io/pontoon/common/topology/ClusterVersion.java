@@ -257,6 +257,9 @@ public final class ClusterVersion {
   /** From here on the controller gives each node the zone that the node states. */
   public static final int STATED_ZONES = 11;
 
+  /** From here on routers report their zones' commands, and leaders move to the busiest zone. */
+  public static final int LOAD_ZONE = 11;
+
   /** From here on an entry states its leader's disk space, and apply refuses what exceeds it. */
   public static final int DISK_ALLOWANCE = 11;
 

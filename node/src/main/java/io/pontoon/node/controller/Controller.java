@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.protocol.SlotUsage;
+import io.pontoon.common.protocol.ZoneUsage;
 import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
@@ -24,6 +25,7 @@ import io.pontoon.node.placement.Plan;
 import io.pontoon.node.placement.Planner;
 import io.pontoon.node.placement.Sizing;
 import io.pontoon.node.placement.SizingHistory;
+import io.pontoon.node.placement.ZoneHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -113,6 +115,7 @@ public final class Controller {
   private final PlacementStatus status = new PlacementStatus();
   private final LoadTimers timers;
   private final SizingHistory sizings;
+  private final ZoneHistory zones;
   private final MoveWindow moveWindow = new MoveWindow();
   private final MoveWaves waves = new MoveWaves();
   private String outcomeKey = "";
@@ -146,6 +149,7 @@ public final class Controller {
     this.around = around;
     this.timers = new LoadTimers(placementLimits.thresholds().afterMillis());
     this.sizings = new SizingHistory(placementLimits.thresholds().mergeAfterMillis());
+    this.zones = new ZoneHistory(placementLimits.thresholds(), clock.monotonicNanos() / MILLI);
     this.pins = new PinControl(true, clock::monotonicNanos);
     this.silentZones = new SilentZones(placementLimits.deadAfterMillis(), 0);
   }
@@ -214,6 +218,7 @@ public final class Controller {
       status.clear();
       timers.clear();
       sizings.clear();
+      zones.clear(now / MILLI);
       planned = null;
       giveUp();
       return;
@@ -231,6 +236,7 @@ public final class Controller {
     moveWindow.tick(now, (int) active, map.moves().size(), reports.showClients());
     requestMissingValues(map);
     timers.tick(map, now);
+    zones.tick(map, now / MILLI);
     pins.tick(map.ring().pins(), () -> pendingChanges.on(map, now)).forEach(this::requestPin);
     boolean nothingNew =
         planned == map
@@ -473,6 +479,11 @@ public final class Controller {
       }
 
       @Override
+      public String wantedZone() {
+        return zones.wantedZone();
+      }
+
+      @Override
       public long emptyMillis(int group) {
         Long since = emptySince.get(group);
         long millis = since == null ? 0 : (now - since) / MILLI;
@@ -520,6 +531,8 @@ public final class Controller {
       adminOutcome = AdminOutcome.told(rebalanceProgress.text(map) + placement);
     } else if (SlotUsage.isReport(words)) {
       adminOutcome = pins.report(words, map.ring().pins());
+    } else if (ZoneUsage.isReport(words)) {
+      adminOutcome = reportZone(words, map);
     } else if (waiting.size() >= WAITING_MAX) {
       adminOutcome = AdminOutcome.refused("too many changes are in progress; try again");
     } else {
@@ -539,6 +552,15 @@ public final class Controller {
     } else {
       adminOutcome.changes().forEach(around::request);
       waiting.add(new Waiting(request.id(), adminOutcome, answer, now + ANSWER_NANOS));
+    }
+  }
+
+  private AdminOutcome reportZone(List<String> words, ClusterMap map) {
+    try {
+      zones.add(ZoneUsage.fromReport(words), map);
+      return AdminOutcome.told("");
+    } catch (IllegalArgumentException malformed) {
+      return AdminOutcome.refused("malformed usage report");
     }
   }
 

@@ -91,6 +91,8 @@ final class PlacementStatus {
             .append(map.settings().text(PlacementOptions.AUTO_SHARDS))
             .append("\nleader_zone:")
             .append(orNone(zone.replaceAll("\\p{Cntrl}", "?")))
+            .append("\nload_zone:")
+            .append(orNone(map.settings().loadZone()))
             .append("\nhot_slots:")
             .append(
                 orNone(

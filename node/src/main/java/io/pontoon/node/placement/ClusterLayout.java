@@ -114,7 +114,7 @@ final class ClusterLayout {
       takers[zones[i]] += takes[i] ? 1 : 0;
     }
     awaitsSomebody = awaits;
-    String preferred = map.settings().text(PlacementOptions.LEADER_ZONE);
+    String preferred = PlacementOptions.preferredZone(map);
     int zone = preferred.isEmpty() ? -1 : zoneNumbers.getOrDefault(preferred, -1);
     leaderZone = zone >= 0 && takers[zone] > 0 ? zone : -1;
     holders = new int[groups.size()][];

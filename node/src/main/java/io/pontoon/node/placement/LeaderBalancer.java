@@ -85,7 +85,7 @@ final class LeaderBalancer {
         if (heir >= 0) {
           leads[clusterLayout.holders[g][0]]--;
           leads[heir]++;
-          planBuilder.lead(g, heir, "it is in the leader-zone");
+          planBuilder.lead(g, heir, "it is in the preferred zone");
         }
       }
     }

@@ -36,6 +36,14 @@ public interface Load {
     return Sizing.Past.NONE;
   }
 
+  /**
+   * The zone that should have the leaders, judged by where commands come from; empty for none. It
+   * is the zone that the map records until the load has differed for long enough.
+   */
+  default String wantedZone() {
+    return "";
+  }
+
   /** For how long every slot has been where the ring wants it, in ms. */
   default long restMillis() {
     return 0;

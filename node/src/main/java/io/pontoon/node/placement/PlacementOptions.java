@@ -28,6 +28,12 @@ public final class PlacementOptions {
             && group.replicas().getFirst().node() == node);
   }
 
+  /** The {@code leader-zone}, or else the zone that sends most commands; empty for neither. */
+  static String preferredZone(ClusterMap map) {
+    String chosen = map.settings().text(LEADER_ZONE);
+    return chosen.isEmpty() ? map.settings().loadZone() : chosen;
+  }
+
   public static boolean hasAutoShards(ClusterMap map) {
     return map.settings().text(AUTO_SHARDS).equals("yes");
   }

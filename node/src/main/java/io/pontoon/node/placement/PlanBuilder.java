@@ -91,7 +91,7 @@ final class PlanBuilder {
     return prefersZone && clusterLayout.zones[node] != clusterLayout.leaderZone;
   }
 
-  private boolean isFit(int node) {
+  boolean isFit(int node) {
     return clusterLayout.takes[node] && space.isFitToLead(node);
   }
 

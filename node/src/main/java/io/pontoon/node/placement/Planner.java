@@ -63,6 +63,7 @@ public final class Planner {
         && !planBuilder.isReshaped()
         && !planBuilder.shares.areAwaited()
         && ReplicaBalancer.add(planBuilder)) {
+      new LoadZone(planBuilder, loads).decide(mayReshape);
       packing.decide(mayReshape);
       if (packing.isPacked()) {
         packing.gather();

@@ -106,7 +106,7 @@ final class ReplicaBalancer {
       }
     }
     if (to >= 0) {
-      planBuilder.move(g, from, to, "the group has no replica in the leader-zone");
+      planBuilder.move(g, from, to, "the group has no replica in the preferred zone");
     }
   }
 

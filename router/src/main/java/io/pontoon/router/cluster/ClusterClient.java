@@ -92,6 +92,7 @@ public final class ClusterClient implements NodeSender {
   /** Null at a node's own client port, and until the router has joined. */
   private ProbedNodes probed;
 
+  private long sentToLeaders;
   private Runnable mapListener = () -> {};
 
   /**
@@ -338,6 +339,11 @@ public final class ClusterClient implements NodeSender {
     return nodes;
   }
 
+  /** The commands that this loop has sent to leaders; reads that any replica may serve are not. */
+  public long sentToLeaders() {
+    return sentToLeaders;
+  }
+
   /** Commands of this loop without a reply from their group. */
   public long unanswered() {
     return meters.forwarded().value() - meters.settled().value();
@@ -405,6 +411,8 @@ public final class ClusterClient implements NodeSender {
             : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
     if (sent == Sent.DOWN) {
       suspect(node, true);
+    } else if (sent == Sent.YES) {
+      sentToLeaders += batch.count();
     }
     return sent;
   }

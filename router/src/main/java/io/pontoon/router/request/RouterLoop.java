@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
@@ -12,6 +13,7 @@ import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.locality.UsageObserver;
+import io.pontoon.router.locality.ZoneReporter;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.MessageLoop;
 import io.pontoon.router.request.state.ClientLimits;
@@ -71,6 +73,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private ClusterClient clusterClient;
   private final RuleSuggestions ruleSuggestions;
   private UsageObserver usage;
+  private ZoneReporter zoneReporter;
   private MessageBus bus;
   private AtomicReference<CommandOrder> order;
   private Authorization authorization;
@@ -145,6 +148,9 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     this.authorization = new Authorization(this, facts.access(), facts.table(), facts.isNodePort());
     this.logins = new Logins(this, facts.access(), authorization);
     this.usage = new UsageObserver(clusterClient, counters.crossGroup(), ruleSuggestions, now);
+    // Clients of a node's port follow the leaders, so that node's zone says nothing about theirs.
+    String zone = facts.isNodePort() ? "" : facts.config().get(RouterConfig.ZONE);
+    this.zoneReporter = new ZoneReporter(clusterClient, zone, now);
     this.dispatcher = dispatchers.create(this, facts, randomness);
     facts.access().users().onChange(() -> loop.execute(this::followUsers));
     loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);
@@ -212,6 +218,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
       dispatcher.onTimer(now);
       bus.onTimer();
       usage.onTimer(now);
+      zoneReporter.onTimer(now);
       clusterClient.onTimer(now);
       admission.onTimer(now);
       if (admission.hasQuotas() && admission.keyspaces().measure(clusterClient, now)) {

@@ -41,6 +41,11 @@ final class SimClock implements Clock {
   }
 
   @Override
+  public long threadNanos() {
+    return world.hasIdleProcessors ? monotonicNanos() / 100 : monotonicNanos();
+  }
+
+  @Override
   public long wallMillis() {
     return afterRead(Math.floorDiv(wallNanos + elapsed(), 1_000_000));
   }

@@ -66,6 +66,9 @@ public final class SimWorld {
 
   private boolean allowsPauses;
 
+  /** Whether threads report little processor time. Otherwise placement sees saturated lanes. */
+  boolean hasIdleProcessors;
+
   /** Whether the simulator's own checks are running, in which a thread must not stall. */
   private boolean isObserving;
 

@@ -27,6 +27,9 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** The name under which the controller records that one node leads all groups; no option. */
   public static final String LEADERS_PACKED = "leaders-packed";
 
+  /** The name under which the controller records the zone that sends most commands; no option. */
+  public static final String LOAD_ZONE = "load-zone";
+
   /** The name of the ID under which this cluster's history is archived; no option. */
   public static final String ARCHIVE_TIMELINE = "archive-timeline";
 
@@ -139,6 +142,11 @@ public record ClusterSettings(long revision, List<Value> values) {
   /** Whether the controller keeps the leaders of all groups on one node. */
   public boolean hasPackedLeaders() {
     return find(LEADERS_PACKED).orElse("").equals("yes");
+  }
+
+  /** The zone to which leaders have followed the load; empty for none. */
+  public String loadZone() {
+    return find(LOAD_ZONE).orElse("");
   }
 
   /** Empty until an archiver has started. */

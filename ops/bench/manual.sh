@@ -20,7 +20,12 @@ measure_section() {
       measure ops/bench/apps.sh --replicated --beside 6 --beside 24 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
         --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set set-16 get-16
       ;;
-    three-zones) measure ops/bench/run zones --redis "$(redis)" ;;
+    three-zones)
+      measure ops/bench/run zones --redis "$(redis)" --from other,leader
+      measure ops/bench/run zones --redis "$(redis)" --from other,leader --shards 6
+      measure ops/bench/run zones --redis "$(redis)" --shards 6 --leaders spread
+      measure ops/bench/run zone-pipeline
+      ;;
     single-commands)
       measure ops/bench/run figures
       measure ops/bench/run figures --set wal.fsync=everysec

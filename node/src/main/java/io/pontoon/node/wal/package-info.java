@@ -18,5 +18,9 @@
  * more it is only reserved, because the zeros would double the bytes written. It is named only
  * after its header and checkpoint are synced. Recovery rewrites and syncs the log's tail first,
  * since after a failed sync it may exist only in the page cache.
+ *
+ * <p><b>Rejected:</b> beginning a sync before the last has ended. With syncs and round trips of 2
+ * ms, an unsafe prototype gained at most 14 %. A safe version would also have to pad each group
+ * commit to a page, because syncs that share a page wait for each other.
  */
 package io.pontoon.node.wal;

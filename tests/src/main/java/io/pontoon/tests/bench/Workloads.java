@@ -89,6 +89,7 @@ final class Workloads {
           Detection.WORKLOAD,
           NetworkFaults.WORKLOAD,
           Zones.WORKLOAD,
+          ZonePipeline.WORKLOAD,
           Reads.WORKLOAD,
           Transactions.WORKLOAD,
           PubSub.WORKLOAD,

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The scout stops at a call whose reply cannot be guessed, or when its window of calls is full.
  * It continues when the real run has the reply to that call. The real run may never make that call.
  * A new scout then starts, once the round trips have cost as much as replaying the script so far.
- * {@link PageReads} need no scout. Owned by one loop.
+ * {@link PageReads} need no scout.
+ *
+ * <p>If the groups are distant, one more scout runs before the first call, so that the declared
+ * keys are read in one round trip. Owned by one loop.
  */
 @NullMarked
 final class Lookahead {
@@ -116,6 +119,14 @@ final class Lookahead {
     trialsAtStart = trials;
   }
 
+  /**
+   * Sends a scout before the real run's first call, with the replies of an earlier run as guesses.
+   * The real run must wait for {@code then}.
+   */
+  void begin(RecentReplies earlier, Runnable then) {
+    planner.later(new Advance(origin.start(), 0, earlier, then));
+  }
+
   long heapBytes() {
     return replies.length();
   }
@@ -198,7 +209,7 @@ final class Lookahead {
     callsAtStart = calls;
     trialsAtStart = trials;
     ahead = 0;
-    planner.later(new Advance(Objects.requireNonNull(scout), replayed, then));
+    planner.later(new Advance(Objects.requireNonNull(scout), replayed, null, then));
   }
 
   /**
@@ -207,14 +218,20 @@ final class Lookahead {
    */
   private final class Advance implements Runnable {
     private final ScriptRun script;
-    private final Prefetch prefetch = planner.prefetch();
+    private final Prefetch prefetch;
+
+    /** Null unless the real run has yet to begin. */
+    private final @Nullable RecentReplies earlier;
+
     private final Runnable then;
     private int replayed;
 
     /** A limit on the scout's steps, because a guess may have led it into an endless loop. */
     private long stepsMax = Long.MAX_VALUE;
 
-    Advance(ScriptRun script, int replayed, Runnable then) {
+    Advance(ScriptRun script, int replayed, @Nullable RecentReplies earlier, Runnable then) {
+      this.prefetch = earlier == null ? planner.prefetch() : planner.prefetchFirst();
+      this.earlier = earlier;
       this.script = script;
       this.replayed = replayed;
       this.then = then;
@@ -231,7 +248,10 @@ final class Lookahead {
         left -= script.steps() - before;
         boolean isCall = state == ScriptRun.State.CALL;
         if (isCall ? !answer() : state != ScriptRun.State.PAUSED || script.steps() > stepsMax) {
-          scout = isCall && script.isResultUsed() ? script : null;
+          scout = isCall && script.isResultUsed() && earlier == null ? script : null;
+          if (state != ScriptRun.State.DONE) {
+            prefetch.skip();
+          }
           prefetch.send(then);
           return;
         }
@@ -254,17 +274,24 @@ final class Lookahead {
       }
       boolean isUsed = script.isResultUsed();
       byte[] guess = isUsed ? guess() : OK;
-      if (guess == null || prefetch.isFull() || ahead >= (isUsed ? window : 2 * window)) {
+      if ((guess == null && earlier == null)
+          || prefetch.isFull()
+          || ahead >= (isUsed ? window : 2 * window)) {
         return false;
       }
       ahead++;
       byte[] known = origin.add(prefetch, script.command(), script.args(), script.resp3(), isUsed);
       byte[] reply = known == null ? guess : known;
-      script.reply(reply, 0, reply.length);
-      return true;
+      if (reply != null) {
+        script.reply(reply, 0, reply.length);
+      }
+      return reply != null;
     }
 
     private byte @Nullable [] guess() {
+      if (earlier != null) {
+        return earlier.of(script.command());
+      }
       Guess last = guesses.get(script.command().id());
       Args args = script.args();
       if (last == null || script.command().isOfAllKeys()) {

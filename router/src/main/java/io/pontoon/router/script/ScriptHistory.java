@@ -3,6 +3,7 @@ package io.pontoon.router.script;
 import io.pontoon.common.command.wire.ScriptRefusal;
 import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One loop's record of how groups have handled one script or function: which have its source, and
@@ -39,6 +40,17 @@ final class ScriptHistory {
   private int strikes;
 
   private long refusedAt;
+
+  /** Of its last distant run in the router; null if that has read none of its declared keys. */
+  private @Nullable RecentReplies replies;
+
+  @Nullable RecentReplies replies(String keyspace) {
+    return replies != null && replies.isOf(keyspace) ? replies : null;
+  }
+
+  void replies(@Nullable RecentReplies ofLastRun) {
+    replies = ofLastRun;
+  }
 
   void finished() {
     hasFinished = true;

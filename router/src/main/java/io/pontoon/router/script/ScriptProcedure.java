@@ -76,6 +76,9 @@ public final class ScriptProcedure implements Procedure {
   /** The same for all attempts, so that a later one needs the keys that were locked for it. */
   private final long seed;
 
+  /** Null unless it is {@link #readingAhead}. */
+  private ScriptHistory history;
+
   private boolean isLarge;
 
   /** {@link RunningScripts#ended} when it last found no memory; negative before that. */
@@ -95,6 +98,12 @@ public final class ScriptProcedure implements Procedure {
     this.running = running;
   }
 
+  /** Lets it read its declared keys ahead, for which it must be all that its transaction does. */
+  public ScriptProcedure readingAhead(ScriptRouting routing) {
+    history = routing.history(invocation);
+    return this;
+  }
+
   @Override
   public void run(Planner planner, Consumer<byte[]> result) {
     if (planner.isOverMemory() && invocation.needsMemory()) {
@@ -107,7 +116,7 @@ public final class ScriptProcedure implements Procedure {
       waitForMemory(planner);
     } else {
       planner.onGiveUp(permit::close);
-      new Pass(planner, permit, result).proceed();
+      new Pass(planner, permit, result).begin();
     }
   }
 
@@ -161,6 +170,9 @@ public final class ScriptProcedure implements Procedure {
 
     private boolean waits;
 
+    /** For the script's next run; null unless its groups are distant. */
+    private RecentReplies replies;
+
     Pass(Planner planner, RunningScripts.Run permit, Consumer<byte[]> result) {
       this.planner = planner;
       this.permit = permit;
@@ -192,11 +204,30 @@ public final class ScriptProcedure implements Procedure {
           spec.hasKeys()
               && spec.route() != CommandSpec.Route.ROUTER
               && invocation.refusal(script, spec, args) == null;
-      return isPlanned ? to.add(spec, flags(resp3), stored(spec, args), isUsed) : null;
+      if (isPlanned) {
+        return to.add(spec, flags(resp3), stored(spec, args), isUsed);
+      }
+      if (!Publications.takes(spec)) {
+        to.skip();
+      }
+      return null;
     }
 
     private long steps() {
       return script.steps() + stepsOfCalls;
+    }
+
+    void begin() {
+      RecentReplies earlier = null;
+      if (history != null && !isLarge && planner.beginDistant()) {
+        replies = new RecentReplies(caller.permissions().keyspace());
+        earlier = history.replies(caller.permissions().keyspace());
+      }
+      if (earlier == null) {
+        proceed();
+      } else {
+        lookahead.begin(earlier, proceed);
+      }
     }
 
     /** Runs one slice, or up to a call whose reply comes later. */
@@ -271,6 +302,9 @@ public final class ScriptProcedure implements Procedure {
           .forEach(line -> log.info("script {}: {}", invocation.script().sha1(), line));
       planner.onGiveUp(() -> {});
       permit.close();
+      if (replies != null) {
+        history.replies(planner.hasReadDeclared() ? replies : null);
+      }
       result.accept(to.toBytes());
     }
 
@@ -392,6 +426,9 @@ public final class ScriptProcedure implements Procedure {
 
     private void reply(byte[] reply) {
       caller.replied(reply);
+      if (replies != null && script.isResultUsed()) {
+        replies.add(script.command(), reply);
+      }
       stepsOfCalls += reply.length / BYTES_OF_STEP;
       boolean looksAhead = lookahead.replied(script, reply, proceed);
       script.reply(reply, 0, reply.length);

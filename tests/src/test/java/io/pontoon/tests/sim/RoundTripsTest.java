@@ -48,7 +48,15 @@ final class RoundTripsTest extends DistantScenario {
     row("SET", () -> alone("SET " + first + " 1"), 2, 2, 2);
     row("two SETs in a pipeline", () -> alone(sets), 2, 2, 3);
     row("MULTI", () -> alone(multi), 2, 2, 2);
-    row("a script after a pause", () -> alone("EVAL " + SCRIPT + " 2 " + both), 2, 4, 4);
+    String script = "EVAL " + SCRIPT + " 2 ";
+    row(
+        "a script on new keys",
+        () -> alone(script + key(groupOf(first)) + " " + key(groupOf(last))),
+        2,
+        3,
+        3);
+    row("a script on keys that it has used", () -> repeated(script + both), 2, 2, 2);
+    row("a job", this::job, 6, 6, 6);
     row("WATCH, GET, MULTI", () -> alone("WATCH " + first, "GET " + first, multi), 4, 4, 4);
     row("waking BRPOP", () -> waking(last), 2, 2, 2);
     row("waking BRPOP of two lists", () -> waking(first, last), 2, 4, 4);
@@ -109,6 +117,29 @@ final class RoundTripsTest extends DistantScenario {
     for (String pipeline : pipelines) {
       finish(send(pipeline));
     }
+    return tripsSince(began);
+  }
+
+  /** Returns the trips of a command's fifth execution; each follows a pause. */
+  private double repeated(String command) {
+    double trips = 0;
+    for (int i = 0; i < 5; i++) {
+      pass(5 * TRIP);
+      trips = alone(command);
+    }
+    return trips;
+  }
+
+  /** As in BullMQ, a script wakes a worker, whose scripts then start and finish the job. */
+  private double job() {
+    String script = "EVAL return(redis.call('ZADD',KEYS[1]..ARGV[1],1,1)) 1 {" + last + "} ";
+    List<Supplier<String>> marker = send(client(), router(1), "BZPOPMIN {" + last + "}marker 0");
+    pass(10 * TRIP);
+    long began = world.time();
+    send(client(), router(1), script + "marker");
+    finish(marker);
+    finish(send(script + "active"));
+    finish(send(script + "completed"));
     return tripsSince(began);
   }
 

@@ -7,8 +7,8 @@ final class ScriptVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.ScriptSimulation";
 
   private static final String COMMANDS = "node/src/main/java/io/pontoon/node/command/internal/";
-  private static final String PLAN =
-      "router/src/main/java/io/pontoon/router/transaction/plan/Plan.java";
+  private static final String PLANNING = "router/src/main/java/io/pontoon/router/transaction/plan/";
+  private static final String PLAN = PLANNING + "Plan.java";
 
   private static final String CATALOG = "router/src/main/java/io/pontoon/router/script/";
   private static final String DIVERGED = "^states differ";
@@ -90,7 +90,31 @@ final class ScriptVariants {
                   "granted",
                   1,
                   "^a stale script")
-              .under("ScriptLeasesTest#aChangeWaitsForTheLeasesBeforeAnUnfinishedChange", 0));
+              .under("ScriptLeasesTest#aChangeWaitsForTheLeasesBeforeAnUnfinishedChange", 0),
+          Variant.of(
+                  "a guessed reply is not validated",
+                  PLANNING + "Planner.java",
+                  "replied(call, expected.reply);",
+                  "replied(call, expected.reply); call.expected = Conditions.ANY_REPLY;",
+                  1,
+                  "^a wrong result")
+              .under("DistantScriptsTest#aWrongGuessIsNeverCommitted", 0),
+          Variant.of(
+                  "each group of a first prefetch keeps its own instant",
+                  PLANNING + "FirstReads.java",
+                  "return group == firstGroup;",
+                  "return true;",
+                  1,
+                  "^two instants")
+              .under("DistantScriptsTest#bothGroupsSeeOneInstant", 0),
+          Variant.of(
+                  "a guessed script uses the instants of two groups",
+                  PLANNING + "FirstReads.java",
+                  "return timedGroup == call.group;",
+                  "return true;",
+                  1,
+                  "^two instants")
+              .under("DistantScriptsTest#bothGroupsSeeOneInstant", 0));
 
   private ScriptVariants() {}
 }

@@ -159,6 +159,9 @@ public final class ScriptCommands {
   void plan(Request own, Invocation invocation, Supplier<ScriptContext> context) {
     ScriptResult result = result(own);
     int database = own.session().database();
+    ScriptProcedure inRouter = procedure(invocation, database, result);
+    // Tracking begins at a call, and would miss a change since an earlier prefetch.
+    boolean readsAhead = own.client().tracking() == null;
     Procedure procedure =
         new SlicedProcedure(
             invocation,
@@ -166,11 +169,11 @@ public final class ScriptCommands {
             result,
             loop.clients().scripts(),
             () -> scriptRouting.sliced(invocation, own.args(), context.get()),
-            procedure(invocation, database, result));
+            readsAhead ? inRouter.readingAhead(scriptRouting) : inRouter);
     planned.run(result.transaction(own.session(), own.spec(), own.args(), procedure));
   }
 
-  private Procedure procedure(Invocation invocation, int database, ScriptResult result) {
+  private ScriptProcedure procedure(Invocation invocation, int database, ScriptResult result) {
     return new ScriptProcedure(
         invocation, database, result, loop.clients().scripts(), randomness.nextLong());
   }

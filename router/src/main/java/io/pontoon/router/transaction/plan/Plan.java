@@ -73,7 +73,7 @@ final class Plan {
     /** A digest of its reply, or a constant of {@link Conditions}. */
     long expected = Conditions.ANY_REPLY;
 
-    /** Of one of the {@link Predictions}; null if it is not known. */
+    /** For {@link Predictions} and {@link RecentValues}; null if it is not known. */
     byte[] reply;
 
     /** Whether its reply is from {@link ListedKeys}, and the groups have yet to confirm it. */
@@ -400,6 +400,11 @@ final class Plan {
     return eventOrder;
   }
 
+  /** The groups that have calls in this chunk, ascending. A prefetch may have asked others too. */
+  List<Integer> groupsWithCalls() {
+    return groups.keySet().stream().filter(id -> !calls(id).isEmpty()).toList();
+  }
+
   /** Ascending. */
   Set<Integer> groups() {
     return groups.keySet();
@@ -425,7 +430,7 @@ final class Plan {
   /** Whether its trial is all there is to do: one read is of one moment by itself. */
   boolean isSingleRead() {
     return calls == 0
-        || calls == 1 && !writes && groups.firstEntry().getValue().time != Conditions.NOW;
+        || calls == 1 && !writes && group(groupsWithCalls().getFirst()).time != Conditions.NOW;
   }
 
   /** Whether one of its commands is a write. */

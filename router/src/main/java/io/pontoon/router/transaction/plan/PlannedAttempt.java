@@ -1,6 +1,7 @@
 package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
@@ -81,9 +82,19 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** The client of the procedure that is running. */
   private Submitter caller;
 
+  /** The place in the batch of the procedure that is running. */
+  private int member;
+
   private Timing runningTiming = Timing.NONE;
   private boolean readsClock;
   private boolean isLong;
+  private boolean isDistant;
+
+  /** Null unless the first procedure has begun with a prefetch. */
+  private FirstReads firstReads;
+
+  /** Whether the plan has replies from {@link RecentValues} that no group has confirmed. */
+  private boolean isGuessed;
 
   /** Whether groups have been asked to execute a chunk. */
   private boolean hasChunks;
@@ -185,6 +196,45 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     return history.isOverMemory();
   }
 
+  /** See {@link Planner#beginDistant}. Later members often need no trial, so they do not count. */
+  boolean beginDistant() {
+    boolean isFirstAndDistant =
+        member == 0
+            && !round.holdsKeys()
+            && routes.map().version() >= ClusterVersion.SHARED_INSTANT
+            && first.keys().keySet().stream()
+                .map(key -> context.link(routes.groupOf(key.array())))
+                .anyMatch(link -> link != null && link.readRound().isSlow());
+    isDistant |= isFirstAndDistant;
+    return isFirstAndDistant;
+  }
+
+  boolean isDistant() {
+    return isDistant;
+  }
+
+  FirstReads firstReads() {
+    firstReads = new FirstReads(history.recentValues(), this::isAtHand, history.mayGuess());
+    return firstReads;
+  }
+
+  /** Whether the call has only declared keys, in a group that has a leader. */
+  boolean isAtHand(Call call) {
+    KeyCursor cursor = new KeyCursor();
+    for (cursor.reset(call.spec, call.args); cursor.next(); ) {
+      if (!first.keys().containsKey(ByteBuffer.wrap(call.args.bytes(cursor.index())))) {
+        return false;
+      }
+    }
+    GroupLink link = context.link(call.group);
+    return !call.keys.isEmpty() && link != null && link.leader() != 0;
+  }
+
+  void guessed() {
+    isGuessed = true;
+    history.guessed();
+  }
+
   void begin() {
     if (history.locksAll()) {
       Arrays.stream(locksCluster() ? routes.owners() : groups()).forEach(round::enlist);
@@ -258,7 +308,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     declared.keySet().forEach(round::enlist);
     if (isFull) {
       hasChunks = true;
-      plan.groups().stream().filter(group -> !plan.calls(group).isEmpty()).forEach(round::enlist);
+      plan.groupsWithCalls().forEach(round::enlist);
     }
     lock(
         Order.NO_WAIT,
@@ -378,7 +428,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   }
 
   /** Runs the procedures from this one on. */
-  private void run(int member) {
+  private void run(int next) {
+    member = next;
     if (isOver()) {
       return;
     }
@@ -395,7 +446,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
         reply -> {
           each.reply = reply;
           if (holdOnly(before + reply.length)) {
-            run(member + 1);
+            run(next + 1);
           }
         });
   }
@@ -449,13 +500,16 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     boolean trialSuffices =
         !round.holdsKeys() && first.watch == 0 && plan.isSingleRead() && !sharesTrial;
     if (!trialSuffices) {
-      plan.groups().forEach(round::enlist);
+      plan.groupsWithCalls().forEach(round::enlist);
       watched.keySet().forEach(round::enlist);
     }
     round.prepare(round.groups(), round.holdsKeys() ? Order.NO_WAIT : Order.PARALLEL, this::commit);
   }
 
   private void commit() {
+    if (isDistant && !hasChunks) {
+      plan.groups().forEach(group -> history.recentValues().learn(plan.calls(group)));
+    }
     batch.replied(account.heap());
     round.commit(
         routes.hasKeyspaceEvents() ? plan.eventOrder() : null,
@@ -466,18 +520,23 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   /** Runs calls at their group's leader without effect; {@code then} takes the last one's reply. */
   void trial(int group, List<Call> calls, boolean checked, Consumer<byte[]> then) {
-    trial(group, calls, checked, then, this::failed);
+    trial(group, calls, checked, true, then, this::failed);
   }
 
-  /** As a trial; {@code then} takes the replies that are returned, or none after an error. */
-  void prefetch(int group, List<Call> calls, Consumer<byte[]> then) {
-    trial(group, calls, false, then, failure -> then.accept(new byte[0]));
+  /**
+   * As a trial; {@code then} takes the replies that are returned, or none after an error.
+   *
+   * @param setsTime whether the trial's time may become that of the group's calls
+   */
+  void prefetch(int group, List<Call> calls, boolean setsTime, Consumer<byte[]> then) {
+    trial(group, calls, false, setsTime, then, failure -> then.accept(new byte[0]));
   }
 
   private void trial(
       int group,
       List<Call> calls,
       boolean checked,
+      boolean setsTime,
       Consumer<byte[]> then,
       Consumer<Failure> rejected) {
     if (isOver()) {
@@ -496,7 +555,9 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
             reply -> {
               int time = ReplyScan.afterLine(reply, 0);
               int ahead = ReplyScan.afterLine(reply, time);
-              plan.tried(group, ReplyScan.number(reply, time), ReplyScan.number(reply, ahead));
+              if (setsTime) {
+                plan.tried(group, ReplyScan.number(reply, time), ReplyScan.number(reply, ahead));
+              }
               first.session.answered();
               proceed(
                   Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length), then);
@@ -568,6 +629,11 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   @Override
   protected void conflict(int group) {
+    if (isGuessed && !hasChunks) {
+      firstReads.distrust();
+      giveUp(history::beginAgain); // Trials are cheaper than locks, and may be enough.
+      return;
+    }
     if (hasChunks) {
       giveUp(() -> history.conflictOfChunks(plan.keysOfAllChunks()));
       return;
@@ -582,6 +648,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   protected void stale(int group, int index) {
     Call call = index == Conditions.EXPIRED ? null : plan.calls(group).get(index);
     if (call != null
+        && !isGuessed
         && (call.expected == Conditions.NO_ERROR || call.isInferred)
         && history.mayAssume(call.spec)) {
       giveUp(() -> history.distrust(call.spec));
@@ -591,7 +658,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   }
 
   @Override
-  protected byte[] recipe(PlannedTransaction member, int place, boolean isExec) {
-    return ReplyRecipe.known(member.replyAt(place));
+  protected byte[] recipe(PlannedTransaction asked, int place, boolean isExec) {
+    return ReplyRecipe.known(asked.replyAt(place));
   }
 }

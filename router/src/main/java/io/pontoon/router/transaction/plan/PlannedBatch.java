@@ -36,6 +36,7 @@ public final class PlannedBatch {
   private final TransactionBatch<PlannedTransaction> batch;
 
   private final OwnWrites ownWrites;
+  private final RecentValues recentValues;
 
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
   private boolean locksAll;
@@ -43,6 +44,7 @@ public final class PlannedBatch {
   private boolean lockedForClock;
   private boolean overMemory;
   private boolean hasChunks;
+  private boolean hasGuessed;
   private int conflicts;
   private int longAttempts;
 
@@ -52,7 +54,9 @@ public final class PlannedBatch {
   private PlannedBatch(
       TransactionCoordinator coordinator,
       TransactionBatch<PlannedTransaction> batch,
-      OwnWrites ownWrites) {
+      OwnWrites ownWrites,
+      RecentValues recentValues) {
+    this.recentValues = recentValues;
     this.ownWrites = ownWrites;
     this.coordinator = coordinator;
     this.batch = batch;
@@ -65,10 +69,11 @@ public final class PlannedBatch {
    */
   public static RetryDriver<PlannedTransaction> driver(TransactionCoordinator coordinator) {
     OwnWrites ownWrites = new OwnWrites(coordinator.context().rows.table());
+    RecentValues recentValues = new RecentValues(coordinator.context().rows.table());
     return new RetryDriver<>(
         coordinator.endings(),
         new RetryDriver.Policy<PlannedTransaction>(
-            batch -> new PlannedBatch(coordinator, batch, ownWrites)::attempt,
+            batch -> new PlannedBatch(coordinator, batch, ownWrites, recentValues)::attempt,
             TIMED_OUT,
             TURN_NANOS,
             true));
@@ -129,6 +134,19 @@ public final class PlannedBatch {
     if (++longAttempts <= LONG_ATTEMPTS_MAX) {
       batch.members().forEach(each -> each.extendDeadline(Math.max(0, nanos)));
     }
+  }
+
+  /** Only one attempt relies on guesses, so they cannot keep a batch from ending. */
+  boolean mayGuess() {
+    return !hasGuessed && batch.members().size() == 1;
+  }
+
+  void guessed() {
+    hasGuessed = true;
+  }
+
+  RecentValues recentValues() {
+    return recentValues;
   }
 
   OwnWrites ownWrites() {

@@ -45,6 +45,9 @@ import java.util.function.Consumer;
 public final class Planner {
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
+  /** In place of a reply that is too long to be remembered. */
+  private static final byte[] NO_VALUE = "$-1\r\n".getBytes(StandardCharsets.US_ASCII);
+
   /**
    * After so many writes to a small value, trials begin with the value instead of repeating them.
    */
@@ -63,6 +66,7 @@ public final class Planner {
   private final SplittableRandom seeds;
   private final Map<Integer, byte[]> lastReplies = new HashMap<>();
   private long trials;
+  private boolean hasReadDeclared;
 
   Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
     this.context = context;
@@ -202,7 +206,7 @@ public final class Planner {
       return cached;
     }
     plan.add(call);
-    plan.replied(call, expected.reply);
+    replied(call, expected.reply);
     return expected.reply;
   }
 
@@ -286,7 +290,33 @@ public final class Planner {
 
   /** Only if it {@link #mayPrefetch}. */
   public Prefetch prefetch() {
-    return new Prefetch(this, attempt, plan);
+    return new Prefetch(this, attempt, plan, null);
+  }
+
+  /**
+   * To be called before its first call by a procedure that is its transaction's only one. Returns
+   * whether a group of its declared keys is so distant that {@link #prefetchFirst} saves time.
+   */
+  public boolean beginDistant() {
+    return attempt.beginDistant();
+  }
+
+  /** A prefetch of calls on the declared keys; only after {@link #beginDistant} has agreed. */
+  public Prefetch prefetchFirst() {
+    return new Prefetch(this, attempt, plan, attempt.firstReads());
+  }
+
+  /** Whether a distant run has needed a group's reply to a call on its declared keys. */
+  public boolean hasReadDeclared() {
+    return hasReadDeclared;
+  }
+
+  private void replied(Call call, byte[] reply) {
+    plan.replied(call, reply);
+    if (attempt.isDistant() && attempt.isAtHand(call)) {
+      hasReadDeclared = true;
+      call.reply = reply.length <= RecentValues.BYTES_MAX ? reply : NO_VALUE;
+    }
   }
 
   /**
@@ -593,7 +623,7 @@ public final class Planner {
         calls,
         false,
         reply -> {
-          plan.replied(call, reply);
+          replied(call, reply);
           then.accept(reply);
         });
   }

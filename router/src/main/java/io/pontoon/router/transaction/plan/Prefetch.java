@@ -44,7 +44,11 @@ public final class Prefetch {
   private long bytes;
   private boolean hasQuestions;
 
-  Prefetch(Planner planner, PlannedAttempt attempt, Plan plan) {
+  /** Null unless the prefetch precedes the procedure's first call. */
+  private final @Nullable FirstReads first;
+
+  Prefetch(Planner planner, PlannedAttempt attempt, Plan plan, @Nullable FirstReads first) {
+    this.first = first;
     this.planner = planner;
     this.attempt = attempt;
     this.plan = plan;
@@ -57,7 +61,18 @@ public final class Prefetch {
   public byte @Nullable [] add(CommandSpec spec, int flags, Args args, boolean isReplyUsed) {
     Call call = planner.inOneGroup(spec, flags, args);
     boolean isTried = isReplyUsed || spec.has(Trait.FOLLOWS_LINKS) || !attempt.mayAssume(spec);
-    return call != null ? add(call, isTried) : addInParts(spec, flags, args, isTried);
+    if (call != null) {
+      return add(call, isTried);
+    }
+    skip();
+    return addInParts(spec, flags, args, isTried);
+  }
+
+  /** Notes that the procedure may make calls that are not added. */
+  public void skip() {
+    if (first != null) {
+      first.skip();
+    }
   }
 
   /** Adds the calls into which the planner will split a command. */
@@ -111,6 +126,9 @@ public final class Prefetch {
   }
 
   private byte @Nullable [] add(Call call, boolean isTried) {
+    if (first != null && !first.admit(call, isTried)) {
+      return null;
+    }
     Call earlier = plan.predict(call);
     call.reply = earlier == null ? null : earlier.reply;
     if (call.keys.isEmpty() || !(isTried || call.spec.isWrite())) {
@@ -125,7 +143,7 @@ public final class Prefetch {
       calls++;
       bytes += CommandCodec.sizeBound(call.args) + (call.reply == null ? 0 : call.reply.length);
     }
-    return added.reply;
+    return first == null ? added.reply : first.guess(call);
   }
 
   /** Whether some call needs a reply that the previous prefetch has not fetched. */
@@ -146,7 +164,11 @@ public final class Prefetch {
               plan.expect(predictions, calls, bytes);
               then.run();
             });
-    byGroup.forEach((group, its) -> send(group, needed(its), replied));
+    boolean isGuessed = first != null && first.answerAll();
+    if (isGuessed) {
+      attempt.guessed();
+    }
+    byGroup.forEach((group, its) -> send(group, isGuessed ? List.of() : needed(its), replied));
     planner.later(replied);
   }
 
@@ -177,6 +199,7 @@ public final class Prefetch {
     attempt.prefetch(
         group,
         all,
+        first == null || first.setsInstant(group),
         replies -> {
           take(its, replies);
           replied.run();

@@ -10,6 +10,20 @@
  * calls together. The real run takes a prefetched reply only if it has made the same writes to that
  * key.
  *
+ * <h2>Distant groups</h2>
+ *
+ * <p>If a read takes a millisecond or more, that second run precedes a script's first call, and all
+ * calls on declared keys are tried in one round trip ({@code FirstReads}). Other keys are left out,
+ * because a guessed name could make the script wait for a lock or a group that it does not need.
+ *
+ * <p>Even that trip is saved if the script reads only short strings and hash fields that nobody
+ * else has changed lately. The loop then takes the replies from {@code RecentValues}, and the
+ * prepare validates them. After a wrong guess the script runs again with trials.
+ *
+ * <p>Rejected: letting a lane that leads all the groups run the script. The router would not know
+ * the parts that it must resend after a failover, nor the reply for {@code CLIENT OUTCOME}. Pins
+ * move keys that are often used together into one group, which has the same effect.
+ *
  * <h2>The path of an EVALSHA</h2>
  *
  * <ol>

@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts over distant groups read ahead or guess, and give the same results as without. */
 @Tag("integration")
@@ -133,6 +135,38 @@ final class DistantScriptsTest extends DistantScenario {
         replies.stream().map(Supplier::get).sorted().toList());
   }
 
+  @Test
+  void guessesHoldWhileTheirSlotMoves() {
+    startGuessing(Layout.TWO_LEADERS);
+    move(first);
+    int count = 5;
+    for (int afterMove = 0; afterMove < 5; afterMove += groupOf(first) == 2 ? 1 : 0) {
+      assertTrue(++count < 200, "the slot has not moved");
+      assertEquals("[:%d, :%d]".formatted(count, count), finish(send(eval(COUNT))));
+    }
+    check("MGET %s %s".formatted(first, last), "[$%d, $%d]".formatted(count, count));
+  }
+
+  /** The router never hears the votes. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theOutcomeOfAGuessedScriptCanBeAsked(boolean isGuessRight) {
+    startGuessing(Layout.TWO_LEADERS);
+    check("INCRBY " + last + (isGuessRight ? " 0" : " 10"), isGuessRight ? ":5" : ":15");
+    pass(5 * TRIP);
+    List<Supplier<String>> reply = send(eval(COUNT));
+    pass(5 * TRIP / 4);
+    world.nodes().forEach(node -> separate(node, router(1)));
+    await("a reply", () -> reply.getLast().get() != null);
+    world.network().heal();
+    pass(15 * SECOND);
+    String error = reply.getLast().get();
+    assertTrue(error.startsWith("-INDETERMINATE"), error);
+    String outcome = call("CLIENT OUTCOME " + error.split(" ", -1)[1]);
+    assertEquals(isGuessRight, outcome.contains("[:6, :6]"), outcome);
+    check("MGET %s %s".formatted(first, last), isGuessRight ? "[$6, $6]" : "[$5, $15]");
+  }
+
   /** Trials and prepares reach the second group later than the first. */
   @Test
   void bothGroupsSeeOneInstant() {
@@ -147,6 +181,21 @@ final class DistantScriptsTest extends DistantScenario {
       assertEquals(call("PEXPIRETIME " + first), call("PEXPIRETIME " + last), "two instants");
       assertTrue(trips <= 4 || i == 0, () -> trips + " trips");
     }
+  }
+
+  @Test
+  void aSilentGroupDoesNotStopAScriptThatOnlyDeclaresItsKey() {
+    start(Layout.TWO_LEADERS);
+    check("MSET %s 1 %s 2".formatted(first, last), "+OK");
+    String read = eval("return(redis.call('GET',KEYS[1])and(redis.call('GET',KEYS[2])))");
+    long _ = trips(read, "$2");
+    check("DEL " + first, ":1");
+    String nil = call("GET " + first);
+    pass(5 * TRIP);
+    world.nodes().stream()
+        .filter(node -> !node.equals(leader(1)))
+        .forEach(node -> delay(router(1), node, 20 * SECOND));
+    assertTrue(trips(read, nil) < 10);
   }
 
   /** The prefetch also reads a key that this run only declares. */

@@ -61,6 +61,11 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** A trial's reply is copied into that of its command, and that into the procedure's result. */
   private static final int REPLY_COPIES = 3;
 
+  /** A first prefetch waits for this time and so many trips, which a briefly locked key needs. */
+  private static final long PATIENCE_NANOS = 50_000_000;
+
+  private static final int PATIENCE_TRIPS = 6;
+
   private static final int USED_AT_ONCE_MAX = 1 << 20;
 
   private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;
@@ -520,25 +525,32 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   /** Runs calls at their group's leader without effect; {@code then} takes the last one's reply. */
   void trial(int group, List<Call> calls, boolean checked, Consumer<byte[]> then) {
-    trial(group, calls, checked, true, then, this::failed);
+    send(group, calls, checked, trialSink(group, true, then, this::failed));
   }
 
-  /**
-   * As a trial; {@code then} takes the replies that are returned, or none after an error.
-   *
-   * @param setsTime whether the trial's time may become that of the group's calls
-   */
-  void prefetch(int group, List<Call> calls, boolean setsTime, Consumer<byte[]> then) {
-    trial(group, calls, false, setsTime, then, failure -> then.accept(new byte[0]));
+  /** As a trial; {@code then} takes the replies that are returned, or none after an error. */
+  void prefetch(int group, List<Call> calls, Consumer<byte[]> then) {
+    send(group, calls, false, trialSink(group, true, then, _ -> then.accept(new byte[0])));
   }
 
-  private void trial(
-      int group,
-      List<Call> calls,
-      boolean checked,
-      boolean setsTime,
-      Consumer<byte[]> then,
-      Consumer<Failure> rejected) {
+  /** As a prefetch, for {@link FirstReads}; a group that is late gives no replies either. */
+  void prefetchFirst(int group, List<Call> calls, Consumer<byte[]> then) {
+    Runnable without =
+        () -> {
+          if (!isOver()) {
+            then.accept(new byte[0]);
+          }
+        };
+    OptionalReply reply =
+        new OptionalReply(
+            trialSink(group, firstReads.setsInstant(group), then, _ -> without.run()), without);
+    GroupLink link = context.link(group);
+    long trip = link == null ? 0 : link.readRound().shortestNanos();
+    context.loop.later(PATIENCE_NANOS + PATIENCE_TRIPS * trip, reply::abandon);
+    send(group, calls, false, reply);
+  }
+
+  private void send(int group, List<Call> calls, boolean checked, ReplySink sink) {
     if (isOver()) {
       return;
     }
@@ -549,25 +561,28 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     plan.encode(group, calls, checked, context.compound)
         .write(context.compound, id, List.of(), context.args);
     GroupLink link = context.link(group);
-    ReplySink answer =
-        answer(
-            group,
-            reply -> {
-              int time = ReplyScan.afterLine(reply, 0);
-              int ahead = ReplyScan.afterLine(reply, time);
-              if (setsTime) {
-                plan.tried(group, ReplyScan.number(reply, time), ReplyScan.number(reply, ahead));
-              }
-              first.session.answered();
-              proceed(
-                  Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length), then);
-            },
-            rejected);
     if (link == null) {
       moved(group);
-    } else if (!context.read(link, context.compound.trial(), context.args, answer)) {
+    } else if (!context.read(link, context.compound.trial(), context.args, sink)) {
       fail(Failure.busy(group));
     }
+  }
+
+  /** {@code setsTime}: whether the trial's time may become that of the group's calls. */
+  private ReplySink trialSink(
+      int group, boolean setsTime, Consumer<byte[]> then, Consumer<Failure> rejected) {
+    return answer(
+        group,
+        reply -> {
+          int time = ReplyScan.afterLine(reply, 0);
+          int ahead = ReplyScan.afterLine(reply, time);
+          if (setsTime) {
+            plan.tried(group, ReplyScan.number(reply, time), ReplyScan.number(reply, ahead));
+          }
+          first.session.answered();
+          proceed(Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length), then);
+        },
+        rejected);
   }
 
   /** A long reply is used in a later turn, when no caller on the stack still holds its original. */

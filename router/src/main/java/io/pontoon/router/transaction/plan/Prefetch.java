@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -196,14 +197,16 @@ public final class Prefetch {
     }
     List<Call> all = plan.writes(group);
     all.addAll(its);
-    attempt.prefetch(
-        group,
-        all,
-        first == null || first.setsInstant(group),
+    Consumer<byte[]> then =
         replies -> {
           take(its, replies);
           replied.run();
-        });
+        };
+    if (first == null) {
+      attempt.prefetch(group, all, then);
+    } else {
+      attempt.prefetchFirst(group, all, then);
+    }
   }
 
   /**

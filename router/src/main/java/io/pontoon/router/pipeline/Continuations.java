@@ -15,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends a connection's new steps to its run in flight while rounds are slow, so that they do not
- * wait for its replies. The result is that of one long run, which is sent in parts. Groups check
- * the order of logged parts (see {@link OpenEnd}), and {@link ReadRun} that of reads. Used on one
- * loop.
+ * Appends a connection's new steps to its run in flight, so that they do not wait for its replies.
+ * Reads and runs over several groups are continued only while rounds are slow. The result is that
+ * of one long run, which is sent in parts. Groups check the order of logged parts (see {@link
+ * OpenEnd}), and {@link ReadRun} that of reads. Used on one loop.
  */
 @NullMarked
 final class Continuations {
@@ -46,7 +46,7 @@ final class Continuations {
   }
 
   /** The round of a run that begins with this step; null unless the run is worth continuing. */
-  @Nullable RoundTime slowRound(Pipeline pipeline, Step first, Kind kind) {
+  @Nullable RoundTime continuedRound(Pipeline pipeline, Step first, Kind kind) {
     int group = first.group == Step.SEVERAL ? cluster.table().owners()[0] : first.group;
     GroupLink link = cluster.link(group);
     if (link == null) {
@@ -54,7 +54,7 @@ final class Continuations {
     }
     RoundTime round = kind == Kind.READS ? link.readRound() : link.writeRound();
     boolean pays =
-        round.isSlow()
+        (round.isSlow() || (kind == Kind.GROUP && hasSeveralCallers(pipeline)))
             && (kind == Kind.READS
                 ? pipeline.unorderedReads == 0
                 : plan.preferredBytes == BatchSize.ANY)
@@ -64,6 +64,14 @@ final class Continuations {
     return pays ? round : null;
   }
 
+  /**
+   * Callers that share a connection gain even from fast rounds, because client, router and nodes
+   * then work at the same time. A bulk load would only delay other clients with more in flight.
+   */
+  private static boolean hasSeveralCallers(Pipeline pipeline) {
+    return pipeline.steps.size() > 1 && pipeline.bytes() <= RunPlan.BYTES_MAX / 2;
+  }
+
   /** Whether the pipeline's next run should reserve its keys, although it is for one group. */
   boolean expectsOtherGroups(Pipeline pipeline) {
     return loop.now() - pipeline.reservesUntil < 0;
@@ -71,7 +79,7 @@ final class Continuations {
 
   /** Lets later steps join a run that is about to be sent, if that pays. */
   void open(Run run, Kind kind) {
-    RoundTime round = slowRound(run.pipeline, run.steps().getFirst(), kind);
+    RoundTime round = continuedRound(run.pipeline, run.steps().getFirst(), kind);
     if (round != null) {
       run.end = new OpenEnd(kind, round, loop.now());
       partBegun(run, run.end);
@@ -126,7 +134,7 @@ final class Continuations {
     List<Step> behind = pipeline.steps.subList(run.count, pipeline.steps.size());
     Step last = run.steps().getLast();
     if (last.request.reply().hasUnqueuedBefore(behind.getFirst().request.reply())
-        || slowRound(pipeline, last, end.kind) == null
+        || continuedRound(pipeline, last, end.kind) == null
         || !end.isHealthy()) {
       return;
     }
@@ -146,7 +154,7 @@ final class Continuations {
 
   private void cannotContinue(Run run, OpenEnd end, Step next) {
     boolean isElsewhere = next.group != run.steps().getLast().group;
-    if (end.kind == Kind.GROUP && isElsewhere && plan.mayBeReserved()) {
+    if (end.kind == Kind.GROUP && isElsewhere && end.round.isSlow() && plan.mayBeReserved()) {
       crossed(run.pipeline, end);
     }
     // Reads may still join together with a write that arrives behind them.

@@ -138,7 +138,7 @@ public final class Pipelines {
     plan.choose(pipeline.client.areRepliesShort(), pipeline.mayReserve);
     observe(pipeline);
     endFullBatch(first.group);
-    if (reserves && continuations.slowRound(pipeline, first, RunPlan.Kind.RESERVED) != null) {
+    if (reserves && continuations.continuedRound(pipeline, first, RunPlan.Kind.RESERVED) != null) {
       plan.preferReserved();
     }
     switch (plan.kind) {
@@ -175,14 +175,14 @@ public final class Pipelines {
         && step.is(StepTrait.READ)
         && !step.goesAlone
         && headFlags(pipeline) == 0
-        && continuations.slowRound(pipeline, step, RunPlan.Kind.READS) != null) {
+        && continuations.continuedRound(pipeline, step, RunPlan.Kind.READS) != null) {
       read(pipeline, 1);
     } else if (step.group > 0
         && step.is(StepTrait.PLAIN)
         && !step.goesAlone
         && (step.request.spec().isWrite()
             ? headFlags(pipeline) != 0
-                || continuations.slowRound(pipeline, step, RunPlan.Kind.GROUP) != null
+                || continuations.continuedRound(pipeline, step, RunPlan.Kind.GROUP) != null
             : step.is(StepTrait.READ) && headFlags(pipeline) != 0)) {
       toGroup(pipeline, 1);
     } else {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * element had no effect, so it blocks as usual. Pops are not batched, because their elements must
  * be put back when the client leaves.
  *
- * <p>While rounds are slow, copies that arrive later join the batch in flight. They name no
- * predecessor: all moves are identical, so the replies need only be given in the log's order.
+ * <p>Copies that arrive later join the batch in flight. They name no predecessor: all moves are
+ * identical, so the replies need only be given in the log's order.
  */
 @NullMarked
 final class MoveBatch implements BlockedClient.Waiting, BlockedClient.SentAhead {
@@ -126,7 +126,7 @@ final class MoveBatch implements BlockedClient.Waiting, BlockedClient.SentAhead 
   }
 
   private void extendLater() {
-    if (!isClosed && inFlight > 0 && link.writeRound().isSlow()) {
+    if (!isClosed && inFlight > 0) {
       client.loop().later(link.writeRound().spacingNanos(), this::extend);
     }
   }

@@ -76,7 +76,7 @@ public final class LongReplies {
   private long holds;
 
   /** Whether there is room to hold the reply to a read. Replies to writes are always held. */
-  public static boolean hasRoom(int length) {
+  public static boolean hasRoom(long length) {
     long copied = COPIED.get();
     return copied == 0 || copied + length <= Runtime.getRuntime().maxMemory();
   }

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.node.store.memory.NativeBytes;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +72,24 @@ class InlineRepliesTest {
     assertHeld(5003, false, Arrays.copyOfRange(changed, Signal.Changed.BYTES, changed.length));
     assertEquals(5, sent.count());
     assertEquals(List.of(7, 8), List.of(from.nextByte(), from.nextByte()));
+  }
+
+  @Test
+  void aNodeWithoutRoomSendsNoLongReplyUnasked() {
+    // The pages of this memory are never touched, so they take no room in the machine.
+    for (long id = -1; LongReplies.hasRoom(100_000); id--) {
+      held.put(id, new LongReplies.Held(new byte[0], new NativeBytes(8 << 20)));
+    }
+    replies.add(string(100_000));
+    replies.addRead(string(100_001), true, 0);
+    replies.addRead(string(5000), true, 0);
+
+    Replies sent = InlineReplies.of(replies, withRoom(0), held);
+    ByteReader from = new ByteReader(sent.array(), 0, sent.length());
+    assertHeld(100_000, true, from.nextSized());
+    assertEquals(
+        "-" + LongReply.NO_ROOM + "\r\n", new String(from.nextSized(), StandardCharsets.US_ASCII));
+    assertHeld(5000, false, from.nextSized());
   }
 
   private void assertHeld(int length, boolean ofWrite, byte[] reply) {

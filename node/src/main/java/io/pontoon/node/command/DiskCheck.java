@@ -1,6 +1,5 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -18,11 +17,10 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the writes for which a log entry's leader had no disk space, or without tiering no
- * memory. The entry states that room, so all replicas refuse the same writes.
+ * Estimates what a write will add, and refuses it if its log entry states too little room. {@link
+ * GrowthLimit} measures the writes that pass.
  *
  * <p>The size of an entry bounds what most commands add. The others copy a value or pad a string,
  * and the values that they name bound what they add.
@@ -49,19 +47,31 @@ public final class DiskCheck {
   /** The rows whose result is at least as large as their largest source. */
   private static final BitSet UNIONS = rows("copy", "sunionstore", "zunionstore", "bitop");
 
+  private static final int MOVE = TABLE.find("move").id();
+  private static final int SORT = TABLE.find("sort").id();
+
+  /** About how much larger a sorted set is than a set of the same small integers. */
+  private static final int ENCODING_FACTOR = 32;
+
   /** What a script may write regardless of the room, so that it can move data on a full disk. */
   private static final long MOVED_BYTES = 64 << 20;
 
   private final Keyspace keyspace;
 
-  /** Whether to compute a lower bound instead of an upper one. */
-  private final boolean isLeast;
+  private enum Estimate {
+    LEAST,
+    MOST,
+    /** The most, without the rows that select from their sources. Apply measures those. */
+    UNMEASURED
+  }
+
+  private final Estimate estimate;
 
   /** The sizes that the earlier commands of a transaction may give their keys. */
   private final Map<ByteBuffer, Long> sizes = new LinkedHashMap<>();
 
-  private DiskCheck(Keyspace keyspace, boolean isLeast) {
-    this.isLeast = isLeast;
+  private DiskCheck(Keyspace keyspace, Estimate estimate) {
+    this.estimate = estimate;
     this.keyspace = keyspace;
   }
 
@@ -73,52 +83,84 @@ public final class DiskCheck {
 
   /** Whether the current entry has no room for a command, or for a script's first write. */
   public static boolean refuses(Execution x, CommandSpec spec, Args args) {
-    long room = x.settings().diskRoom();
+    long room = x.settings().growth().room().disk();
     if (room == Long.MAX_VALUE || !spec.isWrite()) {
       return false;
     }
     return (room == 0 && DiskEffect.of(spec, args) == DiskEffect.ADDS)
-        || exceedsRoom(x, addedBytes(x.keyspace, spec, args));
+        || exceedsRoom(x, estimate(Estimate.UNMEASURED, x.keyspace, spec, args));
   }
 
   /** Whether one write of the current entry may not add so many bytes beyond its own size. */
   public static boolean exceedsRoom(Execution x, long bytes) {
-    return bytes > Math.max(x.settings().diskRoom(), SMALL_BYTES);
+    return bytes > Math.max(x.settings().growth().room().disk(), SMALL_BYTES);
   }
 
   /** About the most that a script's call adds. Its arguments count, because no entry holds them. */
   public static long addedByCall(Execution x, CommandSpec spec, Args args) {
-    if (x.settings().diskRoom() == Long.MAX_VALUE || !spec.isWrite()) {
+    if (x.settings().growth().room().disk() == Long.MAX_VALUE || !spec.isWrite()) {
       return 0;
     }
     long own = DiskEffect.of(spec, args) == DiskEffect.ADDS ? CommandCodec.sizeBound(args) : 0;
-    return own + addedBytes(x.keyspace, spec, args);
+    return own + estimate(Estimate.UNMEASURED, x.keyspace, spec, args);
   }
 
   /** About the most that a command adds beyond its arguments. It is the same on all replicas. */
   public static long addedBytes(Keyspace keyspace, CommandSpec spec, Args args) {
-    return mayExpand(spec, args) ? new DiskCheck(keyspace, false).added(spec, args, false) : 0;
+    return estimate(Estimate.MOST, keyspace, spec, args);
   }
 
   /** As {@link #addedBytes}, but the least. An intersection or a renaming may add nothing. */
   public static long leastAddedBytes(Keyspace keyspace, CommandSpec spec, Args args) {
-    return mayExpand(spec, args) ? new DiskCheck(keyspace, true).added(spec, args, false) : 0;
+    return estimate(Estimate.LEAST, keyspace, spec, args);
   }
 
-  /** Whether a command is sure to add more than the memory of the entry's leader can hold. */
+  private static long estimate(Estimate kind, Keyspace keyspace, CommandSpec spec, Args args) {
+    return mayExpand(spec, args) ? new DiskCheck(keyspace, kind).added(spec, args, false) : 0;
+  }
+
+  /** Whether a command is sure to add more than the memory of the group's nodes can hold. */
   public static boolean exceedsMemory(Execution x, CommandSpec spec, Args args) {
-    long room = x.settings().memoryRoom();
+    long room = x.settings().growth().room().memory();
     return room != Long.MAX_VALUE
         && spec.isWrite()
         && leastAddedBytes(x.keyspace, spec, args) > room;
   }
 
-  /** The error for scripts that have written so many bytes together; null if they may. */
-  public static @Nullable String refusalOfGrowth(Execution x, long bytes) {
-    if (bytes > Math.max(x.settings().diskRoom(), MOVED_BYTES)) {
-      return DiskEffect.DISK_FULL;
+  /** What a command that {@link #expands} is sure to add, if it is executed now. */
+  static long certainBytes(Keyspace keyspace, CommandSpec spec, Args args) {
+    boolean renames = RENAMES.get(spec.id()) && spec.id() != MOVE;
+    return estimate(renames ? Estimate.MOST : Estimate.LEAST, keyspace, spec, args);
+  }
+
+  /**
+   * Whether a transaction may add more than its entry has room for. The estimate of {@link
+   * #addedBytes} leaves out a change of encoding, the data of the transaction's own writes, and the
+   * keys that SORT reads by patterns.
+   */
+  public static boolean mayOutgrowRoom(Execution x) {
+    GrowthLimit limit = x.settings().growth();
+    if (limit.room().whole() == Long.MAX_VALUE || !x.spec().isWrite()) {
+      return false;
     }
-    return bytes > x.settings().memoryRoom() ? CommandErrors.OUT_OF_MEMORY : null;
+    long copies = 0;
+    for (int i = COMPOUND.firstCommand(x.args); i < x.args.count(); i++) {
+      CommandSpec row = COMPOUND.command(x.args, i);
+      if (row.id() == SORT) {
+        return true;
+      }
+      copies += expands(row) && !PADS.get(row.id()) ? 1 : 0;
+    }
+    if (copies == 0) {
+      return false;
+    }
+    long bytes = addedBytes(x.keyspace, x.spec(), x.args) + copies * CommandCodec.sizeBound(x.args);
+    return !limit.fits(Math.min(bytes, COPIED_BYTES_MAX) * ENCODING_FACTOR);
+  }
+
+  /** Whether scripts may write so many bytes, although the cold files keep what they replace. */
+  public static boolean mayRewrite(long bytes, GrowthRoom room) {
+    return bytes <= Math.max(room.disk(), MOVED_BYTES);
   }
 
   private static boolean mayExpand(CommandSpec spec, Args args) {
@@ -164,11 +206,15 @@ public final class DiskCheck {
   }
 
   private long copied(CommandSpec spec, Args args, boolean isNested) {
+    if (estimate == Estimate.UNMEASURED && !UNIONS.get(spec.id()) && !RENAMES.get(spec.id())) {
+      return 0;
+    }
+    boolean isLeast = estimate == Estimate.LEAST;
     long bytes = 0;
     int destination = -1;
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
-      if (keys.spec().flags().contains("OW")) {
+      if (!keys.spec().flags().contains("access")) { // SINTERSTORE's destination lacks "OW".
         destination = keys.index();
       } else if (isLeast) {
         bytes = UNIONS.get(spec.id()) ? Math.max(bytes, size(args, keys.index())) : 0;

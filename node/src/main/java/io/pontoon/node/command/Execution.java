@@ -413,6 +413,11 @@ public final class Execution {
     script.beginBatch();
   }
 
+  /** Whether another command holds or calls the current one. */
+  boolean isNested() {
+    return isNested;
+  }
+
   /** Whether the current command only reads. */
   boolean isRead() {
     return reads;

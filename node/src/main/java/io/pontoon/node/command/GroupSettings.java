@@ -28,6 +28,7 @@ public final class GroupSettings {
   private record Encoded(ClusterSettings newest, List<Earlier> earlier) {}
 
   private final Keyspace keyspace;
+  private final GrowthLimit growth;
   private final IndexDefinitions indexes = new IndexDefinitions();
   private final TreeMap<Transactions.Id, ClusterSettings> earlier = new TreeMap<>();
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
@@ -37,8 +38,6 @@ public final class GroupSettings {
   private Optional<StreamProducers.State> streamLimits = Optional.empty();
   private RedisVersion redisVersion = RedisVersion.of(current);
   private int entryVersion = ClusterVersion.CURRENT;
-  private long diskRoom = Long.MAX_VALUE;
-  private long memoryRoom = Long.MAX_VALUE;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
   private boolean followsRedis8 = true;
@@ -50,6 +49,7 @@ public final class GroupSettings {
 
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
+    this.growth = new GrowthLimit(keyspace);
   }
 
   public static void bind(Binder binder, CommandTable table) {
@@ -79,19 +79,9 @@ public final class GroupSettings {
     return entryVersion;
   }
 
-  /** The bytes that one write of the current entry may add; see {@link DiskCheck}. */
-  public long diskRoom() {
-    return diskRoom;
-  }
-
-  /** The same for the memory of a leader without tiering. */
-  public long memoryRoom() {
-    return memoryRoom;
-  }
-
-  public void room(long disk, long memory) {
-    diskRoom = disk;
-    memoryRoom = memory;
+  /** What the writes of the current entry may add. */
+  public GrowthLimit growth() {
+    return growth;
   }
 
   /** See {@link ClusterVersion#CONSTANT_CHARGES}. */

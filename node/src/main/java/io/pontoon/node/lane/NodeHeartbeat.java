@@ -21,6 +21,7 @@ import io.pontoon.node.heartbeat.Heartbeat;
 import io.pontoon.node.lane.capacity.EvictionBoard;
 import io.pontoon.node.lane.capacity.EvictionDemand;
 import io.pontoon.node.lane.capacity.Fitness;
+import io.pontoon.node.lane.capacity.GrowthClaims;
 import io.pontoon.node.lane.capacity.NodeFitness;
 import io.pontoon.node.lane.capacity.PeerHealth;
 import io.pontoon.node.lane.replicas.Quarantine;
@@ -79,6 +80,7 @@ public final class NodeHeartbeat {
    * @param token see {@link HeartbeatLeases}
    * @param logged the latest timestamp in the sender's logs; 0 from older builds
    * @param promise the sender's {@link Settings#promise}; 0 from older builds
+   * @param growth the sender's room and claims
    */
   private record Message(
       Heartbeat heartbeat,
@@ -92,7 +94,8 @@ public final class NodeHeartbeat {
       List<EvictionBoard.Sample> samples,
       long token,
       long logged,
-      long promise) {}
+      long promise,
+      GrowthClaims.Report growth) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -135,6 +138,7 @@ public final class NodeHeartbeat {
   private long sentAt = Long.MIN_VALUE;
   private Runnable onLoss = () -> {};
   private @Nullable NodeFitness fitness;
+  private @Nullable GrowthClaims growth;
   private IntFunction<@Nullable PeerChannel> bypass = _ -> null;
   private EvictionBoard evictions = new EvictionBoard();
   private volatile PeerHealth view = PeerHealth.ALL_WELL;
@@ -181,7 +185,8 @@ public final class NodeHeartbeat {
   }
 
   /** Sets the state that heartbeats carry and keep current; before the first tick. */
-  public void exchange(NodeFitness fitness, EvictionBoard evictions) {
+  public void exchange(NodeFitness fitness, EvictionBoard evictions, GrowthClaims growth) {
+    this.growth = growth;
     this.evictions = evictions;
     this.fitness = fitness;
   }
@@ -242,7 +247,7 @@ public final class NodeHeartbeat {
         guard.forget(node);
         shorterPromises.remove(node);
         leases.lost(node);
-        forgetFitness(node);
+        forgetReports(node);
         time.forget(node);
         view = view.heard(node, true).clockTrusted(node, true);
       }
@@ -325,6 +330,7 @@ public final class NodeHeartbeat {
     }
     tellTime(now);
     boolean due = sentAt == Long.MIN_VALUE || now - sentAt >= settings.interval() * 3 / 4;
+    due |= growth != null && growth.tick();
     List<GroupChecksum> news = due ? checksums.next() : List.of();
     List<EvictionBoard.Sample> samples = due ? evictions.takeUnsent() : List.of();
     for (int node : peers) {
@@ -406,6 +412,9 @@ public final class NodeHeartbeat {
     if (fitness != null) {
       fitness.told(
           node, new Fitness(message.troubles, message.syncMinMillis, message.syncMaxMillis));
+    }
+    if (growth != null) {
+      growth.told(node, message.growth);
     }
     leases.heard(node, message.token);
     evictions.told(node, message.demand, message.samples, at);
@@ -493,7 +502,8 @@ public final class NodeHeartbeat {
               samples.stream().filter(each -> isHostedBy(node, each.group())).toList(),
               leases.give(node, heartbeat, view.isHeard(node)),
               logged.get(),
-              settings.promise());
+              settings.promise(),
+              growth == null ? GrowthClaims.Report.NONE : growth.reportTo(node));
       if (second != null) {
         second.send(Frame.of(allocator, Frame.HEARTBEAT, message));
       }
@@ -508,7 +518,7 @@ public final class NodeHeartbeat {
     if (!heard) {
       leases.lost(node);
       time.forget(node);
-      forgetFitness(node);
+      forgetReports(node);
     }
     if (heard) {
       log.info("node {} is reachable again", node);
@@ -517,9 +527,12 @@ public final class NodeHeartbeat {
     }
   }
 
-  private void forgetFitness(int node) {
+  private void forgetReports(int node) {
     if (fitness != null) {
       fitness.forget(node);
+    }
+    if (growth != null) {
+      growth.told(node, GrowthClaims.Report.NONE);
     }
   }
 

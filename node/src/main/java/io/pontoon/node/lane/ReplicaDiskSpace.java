@@ -7,14 +7,14 @@ import static io.pontoon.node.lane.capacity.PeerDiskSpace.SHORT;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.DiskEffect;
+import io.pontoon.node.command.GrowthRoom;
 import io.pontoon.node.lane.capacity.DiskSpace;
+import io.pontoon.node.lane.capacity.GrowthClaims;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.replica.LogSpace;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.wal.Wal;
-import java.util.function.LongSupplier;
 
 /** The space on this node's disk and on the others', as replicas need to know it. Thread-safe. */
 public final class ReplicaDiskSpace implements LogSpace {
@@ -22,11 +22,11 @@ public final class ReplicaDiskSpace implements LogSpace {
   private final Wal wal;
   private final Clock clock;
   private final NodeHeartbeat heartbeat;
-  private final LongSupplier memoryRoom;
+  private final GrowthClaims growth;
 
   public ReplicaDiskSpace(
-      DiskSpace disk, Wal wal, Clock clock, NodeHeartbeat heartbeat, LongSupplier memoryRoom) {
-    this.memoryRoom = memoryRoom;
+      DiskSpace disk, Wal wal, Clock clock, NodeHeartbeat heartbeat, GrowthClaims growth) {
+    this.growth = growth;
     this.heartbeat = heartbeat;
     this.disk = disk;
     this.wal = wal;
@@ -62,24 +62,19 @@ public final class ReplicaDiskSpace implements LogSpace {
     return isFinal ? Status.DISK_FULL : Status.BUSY;
   }
 
-  @Override
-  public long room(boolean hasScript) {
-    long room = disk.room();
-    return hasScript && room != Long.MAX_VALUE ? disk.growth().shareOfGroup(room) : room;
+  /** The claims of this node and its peers. */
+  public GrowthClaims growth() {
+    return growth;
   }
 
   @Override
-  public long memoryRoom() {
-    return memoryRoom.getAsLong();
+  public GrowthRoom room(Replica replica) {
+    return growth.room(replica.info());
   }
 
-  /** Without room, apply refuses all large copies, so waiting would only delay deletions. */
   @Override
-  public boolean claimGrowth(long bytes) {
-    long room = Math.min(disk.room(), memoryRoom());
-    return room == Long.MAX_VALUE
-        || room <= DiskCheck.SMALL_BYTES
-        || disk.growth().claim(bytes, room, clock.monotonicNanos());
+  public Claim claim(Replica replica, long bytes) {
+    return growth.claim(replica.info(), bytes);
   }
 
   /**

@@ -194,7 +194,7 @@ public final class OfflineReplica implements AutoCloseable {
 
   /** The groups' part of the cluster's settings, as of the last applied entry. */
   public ClusterSettings settings() {
-    return machine.clusterSettings();
+    return machine.settings().newest();
   }
 
   /** The prefix rules that it has switched to. */

@@ -1,7 +1,6 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.metrics.RoundTime;
 import io.pontoon.common.metrics.SingleWriterHistogram;
@@ -9,7 +8,6 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
@@ -18,14 +16,11 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.replica.batch.Allowance;
-import io.pontoon.node.replica.batch.BatchCheck;
-import io.pontoon.node.replica.batch.BatchGrowth;
 import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.BatchReply;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.ReadKind;
-import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.search.WriterDelay;
 import java.util.ArrayDeque;
@@ -62,18 +57,13 @@ final class Proposals {
   private final LogPayload.Builder reads = new LogPayload.Builder();
 
   private final List<BatchOrigin> readers = new ArrayList<>();
-  private final BatchCheck batchCheck = new BatchCheck(CommandTable.standard());
+  private final GrowthAdmission growth;
   private long after;
   private long proposedAt;
   private boolean hasSlotChange;
 
   /** Whether the next entry has a batch of which apply must refuse the writes that add data. */
   private boolean isDiskFull;
-
-  /** Whether the next entry has a write that may add much more than its own size. */
-  private boolean mayExpand;
-
-  private boolean hasScript;
 
   /** When the first slot change of the next entry was added. */
   private long slotChangeAt;
@@ -113,6 +103,7 @@ final class Proposals {
     this.host = host;
     this.raft = raft;
     this.seeds = seeds;
+    this.growth = new GrowthAdmission(replica, host);
   }
 
   LogPayload.Builder builder() {
@@ -148,6 +139,10 @@ final class Proposals {
   /** Whether entries were proposed that are not applied yet. */
   boolean anyUnderWay() {
     return !underWay.isEmpty();
+  }
+
+  GrowthAdmission growth() {
+    return growth;
   }
 
   ReadQueue readsBefore() {
@@ -235,26 +230,13 @@ final class Proposals {
       builder.undo(begin);
       return Status.BUSY; // routers try again until their deadline
     }
-    if (!claimGrowth(commands) && !replica.runs().mayLoseSession(batch)) {
+    if (!growth.admit(commands) && !replica.runs().mayLoseSession(batch)) {
       builder.undo(begin);
       return Status.BUSY;
     }
     remember(batchOrigin, builder.sections() - 1);
     after = readsBefore.newest();
     return Status.OK;
-  }
-
-  private boolean claimGrowth(EncodedCommands commands) {
-    if (!(replica.machine() instanceof KeyspaceStateMachine machine)) {
-      return true;
-    }
-    LogSpace space = host.logSpace();
-    BatchGrowth growth = batchCheck.growth(commands, machine.keyspace(), space.room(false));
-    mayExpand |= growth.mayExpand();
-    hasScript |= growth.hasScript();
-    return growth.leastBytes() <= DiskCheck.SMALL_BYTES
-        || host.overMemory()
-        || space.claimGrowth(growth.leastBytes());
   }
 
   /**
@@ -312,6 +294,7 @@ final class Proposals {
   /** Adds an encoded {@link TransactionEnd}. */
   void addTransaction(byte[] end) {
     builder.addTransaction(end);
+    growth.mayResumeWrites();
     remember(null, builder.sections() - 1);
   }
 
@@ -475,11 +458,7 @@ final class Proposals {
     }
     Allowance allowance = host.allowance(replica);
     if (replica.clusterVersion() >= ClusterVersion.DISK_ALLOWANCE) {
-      LogSpace space = host.logSpace();
-      allowance =
-          allowance.withRoom(
-              isDiskFull ? 0 : space.room(hasScript),
-              mayExpand ? space.memoryRoom() : Long.MAX_VALUE);
+      allowance = allowance.withRoom(growth.roomOfEntry(isDiskFull));
     }
     if (!allowance.equals(Allowance.UNLIMITED)
         && replica.group() != GroupInfo.META
@@ -513,8 +492,7 @@ final class Proposals {
     after = 0;
     hasSlotChange = false;
     isDiskFull = false;
-    mayExpand = false;
-    hasScript = false;
+    growth.endEntry(raft.lastIndex() + 1);
     proposedAt = replica.now();
     return taken;
   }

@@ -103,6 +103,7 @@ public final class Replica {
     slots.follow(machine);
     machine.beforeLongWork(bytes -> host.pause(group(), bytes), host::monotonicNanos);
     machine.timeWith(host.timer());
+    proposals.growth().follow(machine);
     this.rules = new ReplicaRules(this, host, proposals);
     this.transactions = new TransactionResolver(this, host, proposals);
     this.appliedIndex = restored.appliedIndex();
@@ -681,6 +682,7 @@ public final class Replica {
         snapshots.logged(entry.payload().length, began, skippedSteps);
       }
     }
+    proposals.growth().applied(entry.index());
     tail.applied(entry);
   }
 
@@ -692,6 +694,7 @@ public final class Replica {
     slots.follow(machine);
     machine.beforeLongWork(bytes -> host.pause(group(), bytes), host::monotonicNanos);
     machine.timeWith(host.timer());
+    proposals.growth().follow(machine);
     checksums.installed(machine);
     uses.changed();
     search.follow(machine);

@@ -27,6 +27,7 @@ import io.pontoon.node.lane.NodeHeartbeat;
 import io.pontoon.node.lane.ReplicaDiskSpace;
 import io.pontoon.node.lane.capacity.BufferBudget;
 import io.pontoon.node.lane.capacity.DiskSpace;
+import io.pontoon.node.lane.capacity.GrowthClaims;
 import io.pontoon.node.lane.capacity.MemoryLimit;
 import io.pontoon.node.lane.capacity.NodeFitness;
 import io.pontoon.node.lane.capacity.SnapshotMemory;
@@ -461,6 +462,9 @@ public final class NodeCore {
     NodeFitness fitness =
         new NodeFitness(diskSpace, syncTimes, memory, ports.clock()::monotonicNanos, warmUp());
     ProgressBoard progress = new ProgressBoard(id());
+    GrowthClaims growth =
+        new GrowthClaims(
+            id(), diskSpace, () -> ports.machine().room(memory), ports.clock()::monotonicNanos);
     List<Lane> made = new ArrayList<>();
     for (Scheduler loop : ports.loops()) {
       LaneContext parts =
@@ -470,8 +474,7 @@ public final class NodeCore {
               snapshots,
               ports.files(),
               snapshotShare,
-              new ReplicaDiskSpace(
-                  diskSpace, wal, ports.clock(), heartbeat, () -> ports.machine().room(memory)),
+              new ReplicaDiskSpace(diskSpace, wal, ports.clock(), heartbeat, growth),
               transfers,
               links.get(made.size()),
               heartbeat,

@@ -193,7 +193,7 @@ final class WalMaintenance {
         groups += replica.group() == GroupInfo.META ? 0 : 1;
       }
     }
-    diskSpace.growth().groups(groups);
+    lanes.all().getFirst().parts().diskSpace().growth().groups(groups);
     return reported == 0 ? space : space.grownBy(Math.max(0, memory().usedBytes() - reported));
   }
 

@@ -29,6 +29,9 @@ import java.util.function.Supplier;
 public final class EntryWriter {
   private static final int SCRATCH_BYTES = 64;
 
+  /** About what an entry takes beside its key and value, in the index or in an undo journal. */
+  private static final int ENTRY_BYTES = 48;
+
   /** In place of a number of bytes that change. */
   private static final int ALL = -1;
 
@@ -264,9 +267,12 @@ public final class EntryWriter {
     int used = use.first();
     if (before == Keyspace.ABSENT) {
       traffic.grow(valueLength);
+      traffic.add((long) ENTRY_BYTES + keyLength + valueLength);
       entry = allocate(slot, size, isStub ? 0 : valueLength);
     } else {
-      traffic.grow(valueLength - Cell.valueLength(arena.address(before)));
+      int longer = valueLength - Cell.valueLength(arena.address(before));
+      traffic.grow(longer);
+      traffic.add(longer);
       used = use.again(Cell.access(arena.address(before)));
       indexes.replacing(arena.address(before), type);
       leaving(before, slot, hash);
@@ -359,6 +365,7 @@ public final class EntryWriter {
     cell = arena.address(grown);
     Cell.valueLength(cell, newLength);
     traffic.grow(newLength - length);
+    traffic.add(newLength - length);
     if (grown == entry || !CellArena.isMapped(grown)) { // A new file reads as zeros.
       NativeMemory.zero(Cell.valueAt(cell) + length, newLength - length);
     }
@@ -387,6 +394,7 @@ public final class EntryWriter {
     int slot = placedSlot;
     long hash = placedHash;
     leaving(entry, slot, hash, newLength, length - newLength);
+    traffic.add(newLength - length);
     if (needed(entry, slot, hash)) {
       long size = Cell.size(keyLength, newLength, Cell.expiring(cell));
       return copy(entry, slot, hash, newLength, size, Cell.expireAt(cell));
@@ -424,6 +432,7 @@ public final class EntryWriter {
     int keyLength = Cell.keyLength(cell);
     int rest = Cell.valueLength(cell) - from - removed;
     int length = from + count + rest;
+    traffic.add(count - removed);
     long size = Cell.size(keyLength, length, Cell.expiring(cell));
     long spliced = entry;
     long value = valueAt(cell);
@@ -496,6 +505,7 @@ public final class EntryWriter {
       observer.changed(keyScratch, 0, length);
     }
     leaving(entry, placedSlot, placedHash);
+    traffic.add(-((long) ENTRY_BYTES + Cell.keyLength(cell) + Cell.valueLength(cell)));
     databases.changed(cell, placedSlot, -1);
     index.remove(placedSlot, placedHash, entry, Cell.expireAt(cell));
     dispose(entry, placedSlot, placedHash);

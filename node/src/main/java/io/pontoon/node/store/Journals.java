@@ -107,6 +107,11 @@ public final class Journals {
     return openJournal.bytes();
   }
 
+  /** The size of the journal in use, which is the same on all replicas. */
+  public long recordedBytes() {
+    return isUndoable ? current.bytes() : 0;
+  }
+
   /** The memory that the journals take on this replica. */
   public long residentBytes() {
     return journal.residentBytes() + openJournal.residentBytes();

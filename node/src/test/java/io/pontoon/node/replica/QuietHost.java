@@ -4,6 +4,7 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.command.DiskEffect;
+import io.pontoon.node.command.GrowthRoom;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
 import io.pontoon.node.migration.RuleStep;
@@ -31,18 +32,13 @@ class QuietHost implements ReplicaHost {
         }
 
         @Override
-        public long room(boolean hasScript) {
-          return Long.MAX_VALUE;
+        public GrowthRoom room(Replica replica) {
+          return GrowthRoom.UNBOUNDED;
         }
 
         @Override
-        public long memoryRoom() {
-          return Long.MAX_VALUE;
-        }
-
-        @Override
-        public boolean claimGrowth(long bytes) {
-          return true;
+        public Claim claim(Replica replica, long bytes) {
+          throw new AssertionError("an unbounded room needs no claim");
         }
 
         @Override

@@ -44,6 +44,7 @@ public final class SimNode extends SimProcess {
 
   private final SimRandom settingDraws = chance.stream("settings");
   private int moves;
+  private Machine machine = Machine.UNKNOWN;
   private final SimDisk disk = new SimDisk();
   private final DiskTiming timing;
   private final SimTiering tiering;
@@ -111,8 +112,13 @@ public final class SimNode extends SimProcess {
   }
 
   /** Sets its {@code memory.max} from its next start on. */
-  void memoryMax(long bytes) {
+  public void memoryMax(long bytes) {
     config = config.with(NodeConfig.MEMORY_MAX, bytes);
+  }
+
+  /** From its next start on, it knows that its machine has so much memory. */
+  public void machineBytes(long bytes) {
+    machine = new Machine(bytes, 0, () -> 0);
   }
 
   /** Its operator restarts it with other settings. */
@@ -331,7 +337,7 @@ public final class SimNode extends SimProcess {
             log,
             StartupWorkers.ALONE,
             setup -> join(setup, processRun),
-            Machine.UNKNOWN);
+            machine);
     // As a process's main thread does, while its lanes wait.
     main = processRun.thread("main");
     main.execute(() -> open(ports));

@@ -108,6 +108,9 @@ final class AppliedScript {
    */
   private long addedBytes;
 
+  /** What its calls have replied. It may store that again before it removes the original. */
+  private long readBytes;
+
   AppliedScript(
       Execution x,
       ScriptScope scope,
@@ -168,7 +171,7 @@ final class AppliedScript {
     elements = 0;
     touched = 0;
     touchedMost = 0;
-    if (x.settings().diskRoom() > 0) {
+    if (x.settings().growth().room().disk() > 0) {
       addedBytes = Math.min(addedBytes, 0); // The leader has measured the room anew.
     }
     return proceed();
@@ -177,6 +180,9 @@ final class AppliedScript {
   private ScriptRefusal proceed() {
     boolean resp3 = x.reply.resp3();
     ScriptRefusal refusal = finish();
+    if (refusal == null && sliced == null) {
+      refusal = scope.checkGrowth(0);
+    }
     if (sliced == null
         && (refusal == ScriptRefusal.OVER_BUDGET || refusal == ScriptRefusal.TOO_LONG)) {
       scope.group().overrun();
@@ -211,7 +217,8 @@ final class AppliedScript {
       if (state != ScriptRun.State.CALL) {
         return state == ScriptRun.State.DONE ? null : overBudget();
       }
-      if (touched - touchedMost > scope.budget() * TOUCHED_OF_STEP) {
+      if (touched - touchedMost > scope.budget() * TOUCHED_OF_STEP
+          || (sliced != null && x.settings().growth().hasUsedHalfOfShare())) {
         return overBudget();
       }
       if (!run.isPermitted() || isDeniedSort()) {
@@ -226,6 +233,7 @@ final class AppliedScript {
       }
       bytes += x.reply.length() - begin;
       addedBytes -= x.reply.length() - begin;
+      readBytes += x.reply.length() - begin;
       run.reply(x.reply.array(), begin, x.reply.length() - begin);
       x.reply.truncate(begin);
     }
@@ -347,7 +355,7 @@ final class AppliedScript {
     long its = x.keyspace.traffic().touched() - before;
     touched += its;
     touchedMost = Math.max(touchedMost, its);
-    return refusal == null ? scope.checkGrowth() : refusal;
+    return refusal == null ? scope.checkGrowth(readBytes) : refusal;
   }
 
   /** The patterns of SORT may lead to keys that its user must not read. */

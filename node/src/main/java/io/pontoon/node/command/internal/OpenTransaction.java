@@ -4,7 +4,10 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.message.Notice;
 import io.pontoon.node.command.DiskCheck;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GrowthLimit;
+import io.pontoon.node.command.GrowthRoom;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
@@ -43,6 +46,12 @@ final class OpenTransaction implements Transactions.Open {
 
   /** The watched keys that it has changed, whose watches fail at the commit. */
   private final Set<ByteBuffer> changedWatched = new LinkedHashSet<>();
+
+  /** The room before its first part. Later entries state a room that its own data has reduced. */
+  private @Nullable GrowthRoom firstRoom;
+
+  /** What its parts have added beyond their arguments. */
+  private long added;
 
   private long grown;
   private @Nullable SlicedScript script;
@@ -101,28 +110,36 @@ final class OpenTransaction implements Transactions.Open {
    * Runs work that may change keys and writes a reply. If a limit is exceeded, an error replaces
    * that reply, and the router aborts the transaction.
    */
-  void run(Execution x, Runnable work) {
+  void run(Execution x, boolean isScript, Runnable work) {
     int events = x.events.mark();
     long before = x.keyspace.traffic().grown();
     x.settings().useThoseOf(id);
     x.keyspace.journals().resume();
     x.watches.deferTo(x.settings().followsVersion10() ? changedWatched : null);
+    GrowthLimit limit = x.settings().growth();
+    firstRoom = firstRoom == null ? limit.room() : firstRoom;
+    if (isScript) {
+      limit.beginScript(x);
+    } else {
+      limit.begin(x);
+    }
     try {
       work.run();
     } finally {
+      added += limit.end();
       x.watches.deferTo(null);
     }
     x.keyspace.journals().suspend();
     x.settings().useNewest();
     x.events.withhold(events, notices);
     grown += x.keyspace.traffic().grown() - before;
-    String error = exceededLimit(x);
+    String error = exceededLimit(x, firstRoom);
     if (error != null) {
       x.result.fail(error);
     }
   }
 
-  private @Nullable String exceededLimit(Execution x) {
+  private @Nullable String exceededLimit(Execution x, GrowthRoom room) {
     if (grown > BYTES_MAX || x.keyspace.journals().suspendedBytes() > BYTES_MAX) {
       return "ERR the script writes more than 1 GiB in one shard group; not executed";
     }
@@ -131,9 +148,14 @@ final class OpenTransaction implements Transactions.Open {
           + NOTICES_MAX
           + " keyspace events and messages in one shard group; not executed";
     }
-    String lackOfRoom = DiskCheck.refusalOfGrowth(x, grown);
-    if (lackOfRoom != null) {
-      return lackOfRoom;
+    // A script that is still running may be about to remove what it has copied.
+    boolean isRunning = script != null && script.isRunning();
+    if (!DiskCheck.mayRewrite(grown, room)
+        || (!isRunning && added > Math.max(room.disk(), DiskCheck.SMALL_BYTES))) {
+      return DiskEffect.DISK_FULL;
+    }
+    if (added > room.memory()) {
+      return CommandErrors.OUT_OF_MEMORY;
     }
     return x.script.isOverMemory() && grown > GROWTH_OVER_MEMORY_MAX
         ? CommandErrors.OUT_OF_MEMORY

@@ -180,10 +180,15 @@ public final class PlannedCommands {
     x.keyspace.journals().begin();
     x.changes.beginTrial();
     x.nested().trial(new Trial(compound, x.args));
-    boolean hold = runAll(x, begin);
-    x.nested().trial(null);
-    x.keyspace.journals().undo();
-    return hold;
+    x.settings().growth().beginTrial(x);
+    try {
+      boolean hold = runAll(x, begin);
+      x.nested().trial(null);
+      x.keyspace.journals().undo();
+      return hold;
+    } finally {
+      x.settings().growth().end();
+    }
   }
 
   /** Runs the commands. A failed condition replaces the reply from {@code begin} on. */
@@ -200,6 +205,8 @@ public final class PlannedCommands {
       grown += x.nested().spec().hasKeys() ? x.keyspace.traffic().grown() - before : 0;
       if (grown > GROWTH_MAX) {
         x.result.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
+        hold = false;
+      } else if (!x.settings().growth().mayAdd(x, 0)) {
         hold = false;
       } else if (isStale(x, conditions, i - first, at)) {
         x.reply.truncate(begin);

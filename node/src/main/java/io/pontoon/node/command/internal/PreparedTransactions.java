@@ -12,7 +12,9 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GrowthLimit;
 import io.pontoon.node.command.LargeCommand;
 import io.pontoon.node.command.Trial;
 import io.pontoon.node.command.key.DatabaseCommands;
@@ -119,9 +121,9 @@ public final class PreparedTransactions {
     if (holding != null && !lockAll(x, holding)) {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (isPlanned) {
-      open.run(x, () -> planned.execute(x));
+      open.run(x, false, () -> planned.execute(x));
     } else {
-      open.run(x, () -> open.script().run(x, compound, scripts));
+      open.run(x, true, () -> open.script().run(x, compound, scripts));
     }
   }
 
@@ -202,7 +204,23 @@ public final class PreparedTransactions {
 
   private void grant(Execution x, PartHeader header, Id id, Part held) {
     boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
-    String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
+    GrowthLimit limit = x.settings().growth();
+    String error;
+    GrowthLimit.Excess excess;
+    limit.begin(x);
+    try {
+      error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
+      if (!isTried && error == null) { // A part that cannot be undone is judged by its estimate.
+        limit.mayAdd(x, DiskCheck.addedBytes(x.keyspace, x.spec(), x.args));
+      }
+      excess = limit.excess();
+    } finally {
+      limit.end();
+    }
+    if (excess != null) {
+      x.result.fail(excess.error());
+      return;
+    }
     if (!isTried && transactions.renamesLinked(x)) {
       error = Signal.NeedsOtherKeys.ERROR;
     }

@@ -74,7 +74,7 @@ public final class ScriptCommands {
     try {
       scope.end(run(x, scope));
     } finally {
-      scope.failWatches();
+      scope.close();
     }
   }
 

@@ -8,7 +8,9 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.DiskCheck;
+import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GrowthLimit;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.ScriptState;
 import io.pontoon.node.message.SubscriptionTable;
@@ -43,6 +45,9 @@ final class ScriptScope {
    * five seconds, the time after which Redis reports BUSY.
    */
   static final long STEPS_OVERTAKEN = 500 * STEPS;
+
+  /** In place of a budget, for a transaction without scripts that may have to be undone. */
+  static final long NO_SCRIPTS = 0;
 
   /**
    * The smallest budget in steps. Within one batch, each scope that exceeds its budget halves the
@@ -79,7 +84,7 @@ final class ScriptScope {
   /** See {@link #fail}. */
   private @Nullable String failure;
 
-  /** Begins the scope; {@link #end} and {@link #failWatches} must follow. */
+  /** Begins the scope; {@link #end} and {@link #close} must follow. */
   ScriptScope(Execution x, long steps) {
     this.x = x;
     sliced = null;
@@ -88,6 +93,11 @@ final class ScriptScope {
     x.events.postIfLarge(x.now);
     events = x.events.mark();
     x.keyspace.journals().begin();
+    if (steps == NO_SCRIPTS) {
+      x.settings().growth().begin(x);
+    } else {
+      x.settings().growth().beginScript(x);
+    }
     if (!x.watches.isEmpty() && x.settings().followsVersion10()) {
       changedWatched = new LinkedHashSet<>();
       x.watches.deferTo(changedWatched);
@@ -138,10 +148,21 @@ final class ScriptScope {
     }
   }
 
-  /** Fails the scope if its scripts have written more than there is room for; else returns null. */
-  @Nullable ScriptRefusal checkGrowth() {
-    String error = DiskCheck.refusalOfGrowth(x, grown);
-    return error == null ? null : fail(error);
+  /**
+   * Returns a refusal if the scope has added more than there is room for, and else null.
+   *
+   * @param moved see {@link GrowthLimit#measure}
+   */
+  @Nullable ScriptRefusal checkGrowth(long moved) {
+    GrowthLimit limit = x.settings().growth();
+    if (!DiskCheck.mayRewrite(grown, limit.room())) {
+      return fail(DiskEffect.DISK_FULL);
+    }
+    GrowthLimit.Excess excess = limit.measure(moved);
+    if (excess == GrowthLimit.Excess.SHARE) {
+      return ScriptRefusal.OVER_BUDGET; // The leader can claim room for the router's plan.
+    }
+    return excess == null ? null : fail(excess.error());
   }
 
   /** The current counters of this scope, and of the script whose execution is {@code script}. */
@@ -276,10 +297,11 @@ final class ScriptScope {
   }
 
   /**
-   * Fails the watches of the changes that {@link #end} has not undone. It must also run after an
-   * exception, because the group survives a damaged value and later writes must fail watches again.
+   * Fails the watches of the changes that {@link #end} has not undone, and ends the bound on
+   * growth. It must also run after an exception, because the group survives a damaged value.
    */
-  void failWatches() {
+  void close() {
+    x.settings().growth().end();
     if (changedWatched != null) {
       x.watches.deferTo(null);
       x.watches.committed(changedWatched);

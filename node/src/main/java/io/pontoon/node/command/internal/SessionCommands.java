@@ -8,8 +8,10 @@ import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GrowthLimit;
 
 /**
  * Writes that clients number, so that one which is sent again after a lost connection is not
@@ -103,13 +105,23 @@ public final class SessionCommands {
     CommandCodec.readArgs(args.array(), args.offset(command), end, held.args);
     int begin = x.reply.length();
     held.beginWithin(x, compound.command(args, command), 0);
-    commands.run(held);
+    runBounded(held);
     x.endWithin(held);
     int length = x.reply.length() - begin;
     if (!CommandErrors.isOfTheMoment(x.reply.array(), begin, length)
         && !held.result.needsOtherKeys()) {
       keep(x, key, write, x.reply.array(), begin, x.result.isAlike() ? length : -1);
     }
+  }
+
+  /** A command that expands gets the bound that it would have without a number. */
+  private void runBounded(Execution held) {
+    GrowthLimit limit = held.settings().growth();
+    if (DiskCheck.expands(held.spec())) {
+      limit.begin(held);
+    }
+    commands.run(held);
+    limit.end();
   }
 
   /** Argument 2 is the reply; without one nothing is kept. */

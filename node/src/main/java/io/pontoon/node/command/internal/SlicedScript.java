@@ -115,6 +115,10 @@ final class SlicedScript {
     script = loaded;
   }
 
+  boolean isRunning() {
+    return script != null;
+  }
+
   long time() {
     return time;
   }

@@ -8,7 +8,9 @@ import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GrowthLimit;
 import io.pontoon.node.store.TypeIndexes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,8 @@ import java.util.zip.CRC32C;
 public final class TransactionCommands {
   /** Expired fields of a watched hash that are removed at once. */
   private static final int FIELDS_MAX = 1024;
+
+  private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
 
   private final CommandRunner commands;
   private final CompoundCommand compound;
@@ -111,7 +115,23 @@ public final class TransactionCommands {
       x.reply.nilArray();
       return;
     }
-    runAll(x);
+    if (DiskCheck.mayOutgrowRoom(x)) {
+      runWithinRoom(x);
+    } else {
+      runAll(x);
+    }
+  }
+
+  /** Undoes all commands if together they add more than there is room for. */
+  private void runWithinRoom(Execution x) {
+    ScriptScope scope = new ScriptScope(x, ScriptScope.NO_SCRIPTS);
+    try {
+      runAll(x);
+      GrowthLimit.Excess excess = x.settings().growth().excess();
+      scope.end(excess == null ? null : scope.fail(ABORTED + excess.error()));
+    } finally {
+      scope.close();
+    }
   }
 
   /**

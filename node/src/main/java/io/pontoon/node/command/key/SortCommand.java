@@ -277,6 +277,9 @@ public final class SortCommand {
         }
       }
     }
+    if (!x.settings().growth().mayAdd(x, values.stream().mapToLong(each -> each.length).sum())) {
+      return;
+    }
     Args args = x.args;
     x.changes.remove(destination);
     x.spend(Work.of(0, values.size()));

@@ -8,6 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.GrowthLimit;
 import io.pontoon.node.command.collection.Exclusion;
 import io.pontoon.node.store.Sets;
 import java.util.Arrays;
@@ -212,6 +213,7 @@ public final class SetAlgebra {
     }
     Args args = x.args;
     Sets sets = x.keyspace.sets();
+    GrowthLimit limit = x.settings().growth();
     long[] draft = {ABSENT};
     boolean isWhole =
         algebra.visit(
@@ -220,9 +222,9 @@ public final class SetAlgebra {
                 draft[0] = sets.draft(args.array(), args.offset(0), args.length(0), x.seed);
               }
               draft[0] = sets.add(draft[0], member, 0, length, x.seed);
-              return true;
+              return limit.mayAdd(x, 0);
             });
-    if (!isWhole) {
+    if (!isWhole || limit.excess() != null) {
       if (draft[0] != ABSENT) {
         x.keyspace.discard(draft[0], SET);
       }

@@ -368,7 +368,9 @@ final class GeoSearch {
     StoredSortedSet result = new StoredSortedSet(x, storeKey);
     for (Place place : places) {
       double score = storesDistance ? place.distance / unit : place.score;
-      result.add(score, place.member, place.member.length);
+      if (!result.add(score, place.member, place.member.length)) {
+        break;
+      }
     }
     result.store();
   }

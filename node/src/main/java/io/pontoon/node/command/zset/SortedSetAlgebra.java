@@ -380,12 +380,7 @@ public final class SortedSetAlgebra {
       return;
     }
     StoredSortedSet result = new StoredSortedSet(x, 0, algebra::aggregate);
-    boolean isWhole =
-        algebra.visit(
-            (score, member, length) -> {
-              result.add(score, member, length);
-              return true;
-            });
+    boolean isWhole = algebra.visit(result::add);
     if (isWhole) {
       result.store();
     } else {

@@ -177,8 +177,7 @@ public final class SortedSetRanges {
           int length = member.length();
           byte[] name = x.scratch.bytes(length);
           member.read(name, 0);
-          result.add(member.score(), name, length);
-          return true;
+          return result.add(member.score(), name, length);
         });
     result.store();
   }

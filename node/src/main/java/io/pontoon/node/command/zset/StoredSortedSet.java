@@ -48,7 +48,13 @@ final class StoredSortedSet {
             : null;
   }
 
-  void add(double score, byte[] member, int length) {
+  /** Returns whether there is room for more. If not, {@link #store} gives the error. */
+  boolean add(double score, byte[] member, int length) {
+    put(score, member, length);
+    return x.settings().growth().measure(0) == null;
+  }
+
+  private void put(double score, byte[] member, int length) {
     if (collected != null) {
       collected.add(score, member, 0, length);
       if (collected.heapBytes() > x.limits.transientMax()) {
@@ -84,6 +90,10 @@ final class StoredSortedSet {
   /** Replaces the destination's value, or removes it if there is no member, and replies. */
   void store() {
     writeCollected();
+    if (!x.settings().growth().mayAdd(x, 0)) {
+      discard();
+      return;
+    }
     if (draft == ABSENT) {
       x.changes.remove(key);
       x.reply.integer(0);

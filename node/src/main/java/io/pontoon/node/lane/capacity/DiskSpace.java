@@ -112,7 +112,6 @@ public final class DiskSpace {
   private final AtomicLong claimed = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
   private final PeerDiskSpace peers = new PeerDiskSpace();
-  private final GrowthClaims growth = new GrowthClaims();
   private volatile Limits limits =
       new Limits(
           UNBOUNDED,
@@ -240,11 +239,6 @@ public final class DiskSpace {
   /** The state of this disk that other nodes are sent. */
   public byte state() {
     return limits.state;
-  }
-
-  /** What admitted writes are about to add. */
-  public GrowthClaims growth() {
-    return growth;
   }
 
   /** The states of the other nodes' disks. */

@@ -43,8 +43,11 @@
  * memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}. It reads nothing meanwhile,
  * so it first names successors for its groups and tells the routers why.
  *
- * <p>Without tiering, an entry bounds the same by the machine's memory. A leader claims what a
- * batch is sure to add in {@code GrowthClaims}, so that groups do not spend the same room.
+ * <p>Without tiering, an entry bounds the same by the machine's memory. Heartbeats carry each
+ * node's room, and an entry states the least among its live replicas. Each group has a share of it.
+ * A leader claims the estimate of a larger batch at all those nodes in {@code GrowthClaims}, and
+ * {@code GrowthLimit} measures at apply what is really added. A script that exceeds the share is
+ * undone, and its router plans it, so that the leader can estimate it.
  *
  * <p>Rejected: admitting small batches, since a small command can copy a large value; keeping
  * deletions out of the space for a snapshot that has not begun, since it may never begin.

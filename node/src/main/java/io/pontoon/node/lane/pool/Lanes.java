@@ -64,7 +64,7 @@ public final class Lanes {
     LaneContext parts = array[0].parts();
     this.startedMicros = parts.clock().wallMicros();
     this.machine = machine;
-    parts.heartbeat().exchange(parts.fitness(), parts.memory().board());
+    parts.heartbeat().exchange(parts.fitness(), parts.memory().board(), parts.diskSpace().growth());
     parts.heartbeat().onLoss(() -> array[0].call(array[0]::listen));
     for (Lane lane : lanes) {
       lane.replicas().elsewhere(group -> of(group) != lane);

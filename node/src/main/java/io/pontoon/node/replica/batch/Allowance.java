@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.batch;
 
+import io.pontoon.node.command.GrowthRoom;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
@@ -11,32 +12,37 @@ import org.jspecify.annotations.NullMarked;
  * @param heapBytes the bound on each of: blocked commands, transactions, watched keys, unread
  *     messages and the sources of {@code EVAL}
  * @param uploadBytes the bound on all uploads of the group
- * @param diskBytes the bound on what one write adds; 0 if the disk is full
- * @param memoryBytes the bound on what one write adds to the memory of a node without tiering
+ * @param room the bound on what the entry's writes add beyond their size
  */
 @NullMarked
-public record Allowance(long heapBytes, long uploadBytes, long diskBytes, long memoryBytes) {
+public record Allowance(long heapBytes, long uploadBytes, GrowthRoom room) {
   /** An allowance under which only the group's own limits apply. */
   public static final Allowance UNLIMITED = new Allowance(Long.MAX_VALUE, Long.MAX_VALUE);
 
   public Allowance(long heapBytes, long uploadBytes) {
-    this(heapBytes, uploadBytes, Long.MAX_VALUE, Long.MAX_VALUE);
+    this(heapBytes, uploadBytes, GrowthRoom.UNBOUNDED);
   }
 
-  public Allowance withRoom(long disk, long memory) {
-    return new Allowance(heapBytes, uploadBytes, disk, memory);
+  public Allowance withRoom(GrowthRoom bound) {
+    return new Allowance(heapBytes, uploadBytes, bound);
   }
 
   /** Without a bound on writes, this is the format of the cluster versions before 11. */
   byte[] encode() {
-    boolean boundsWrites = diskBytes != Long.MAX_VALUE || memoryBytes != Long.MAX_VALUE;
-    ByteBuffer to = ByteBuffer.allocate((boundsWrites ? 4 : 2) * Long.BYTES);
+    boolean boundsWrites = !room.equals(GrowthRoom.UNBOUNDED);
+    ByteBuffer to = ByteBuffer.allocate((boundsWrites ? 5 : 2) * Long.BYTES);
     to.putLong(heapBytes).putLong(uploadBytes);
-    return (boundsWrites ? to.putLong(diskBytes).putLong(memoryBytes) : to).array();
+    if (boundsWrites) {
+      to.putLong(room.disk()).putLong(room.memory()).putLong(room.share());
+    }
+    return to.array();
   }
 
   public static Allowance read(ByteBuffer from) {
-    return new Allowance(from.getLong(), from.getLong(), readRoom(from), readRoom(from));
+    return new Allowance(
+        from.getLong(),
+        from.getLong(),
+        new GrowthRoom(readRoom(from), readRoom(from), readRoom(from)));
   }
 
   private static long readRoom(ByteBuffer from) {

@@ -9,11 +9,15 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.store.Keyspace;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Examines a batch before it enters the log. Owned by the replica's lane. */
 @NullMarked
 public final class BatchCheck {
+  /** The least room for a slice of a long script, so that its slices suffice for its limit. */
+  private static final long SLICE_BYTES = 4 << 20;
+
   private final CommandTable table;
   private final CompoundCommand compound;
   private final Args checked = new Args();
@@ -90,7 +94,7 @@ public final class BatchCheck {
   }
 
   /** How a batch may expand. A write above {@code room} adds nothing, since apply refuses it. */
-  public BatchGrowth growth(EncodedCommands commands, Keyspace keyspace, long room) {
+  public BatchGrowth growth(EncodedCommands commands, Keyspace keyspace, LongSupplier room) {
     boolean hasScript = false;
     boolean mayExpand = false;
     long bytes = 0;
@@ -102,16 +106,28 @@ public final class BatchCheck {
           && (spec.isInternal() || ScriptRequest.is(spec) || DiskCheck.expands(spec))) {
         mayExpand = true;
         hasScript |= hasScript(spec);
-        long least = DiskCheck.leastAddedBytes(keyspace, spec, checked);
-        bytes += least <= room ? least : 0;
+        bytes += addedBytes(spec, keyspace, room);
       }
     }
     checked.forget();
     return mayExpand ? new BatchGrowth(bytes, true, hasScript) : BatchGrowth.NONE;
   }
 
+  private long addedBytes(CommandSpec spec, Keyspace keyspace, LongSupplier room) {
+    if (compound.isInPlace(spec, checked) && !compound.isPlanned(checked)) {
+      return SLICE_BYTES;
+    }
+    long most = DiskCheck.addedBytes(keyspace, spec, checked);
+    return most > DiskCheck.SMALL_BYTES
+            && DiskCheck.leastAddedBytes(keyspace, spec, checked) > room.getAsLong()
+        ? 0
+        : most;
+  }
+
   private boolean hasScript(CommandSpec spec) {
-    boolean found = ScriptRequest.is(spec);
+    boolean found =
+        ScriptRequest.is(spec)
+            || (compound.isInPlace(spec, checked) && !compound.isPlanned(checked));
     if (compound.is(spec)) {
       for (int i = compound.firstCommand(checked); i < checked.count() && !found; i++) {
         found = ScriptRequest.is(compound.command(checked, i));

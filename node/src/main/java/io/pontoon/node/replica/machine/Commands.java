@@ -7,6 +7,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.IndexDefinitions;
@@ -136,7 +137,11 @@ public final class Commands implements CommandRunner {
               function.run(x);
             }
             : function;
-    return CHECKS_ACCESS ? x -> check.run(x, reporting) : reporting;
+    CommandFunction bounded =
+        spec.isWrite() && DiskCheck.expands(spec)
+            ? x -> x.settings().growth().run(x, reporting)
+            : reporting;
+    return CHECKS_ACCESS ? x -> check.run(x, bounded) : bounded;
   }
 
   /**

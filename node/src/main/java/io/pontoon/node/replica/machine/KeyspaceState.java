@@ -124,7 +124,7 @@ final class KeyspaceState {
     mailboxes.allow(allowance.heapBytes());
     transactions.allow(allowance.heapBytes());
     uploads.allow(allowance.uploadBytes());
-    settings.room(allowance.diskBytes(), allowance.memoryBytes());
+    settings.growth().allow(allowance.room());
   }
 
   /**

@@ -8,6 +8,7 @@ import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.DiskEffect;
+import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.ScriptEffects;
@@ -111,9 +112,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     return keyspace;
   }
 
-  /** The newest of the cluster's settings that the log has brought. */
-  public ClusterSettings clusterSettings() {
-    return state.settings.newest();
+  /** The settings and limits that the log has brought. */
+  public GroupSettings settings() {
+    return state.settings;
   }
 
   public ReplaySettings replaySettings() {

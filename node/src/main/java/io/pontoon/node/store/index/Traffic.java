@@ -15,6 +15,7 @@ public final class Traffic {
   private final Effort effort;
   private long touched;
   private long grown;
+  private long added;
 
   public Traffic(Effort effort) {
     this.effort = effort;
@@ -28,6 +29,16 @@ public final class Traffic {
   /** Bytes of new values and pages, and those added to strings. What is removed is not deducted. */
   public long grown() {
     return grown;
+  }
+
+  /** The bytes of all entries that were made or lengthened, less those that were removed. */
+  public long added() {
+    return added;
+  }
+
+  /** Counts a change in the size of entries; negative if they have shrunk. */
+  public void add(long bytes) {
+    added += bytes;
   }
 
   public void touch(int bytes) {

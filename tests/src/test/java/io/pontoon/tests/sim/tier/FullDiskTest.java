@@ -132,6 +132,22 @@ final class FullDiskTest extends TierScenario {
     audit();
   }
 
+  /** Reading a value does not free it, so the script must remove what it has stored again. */
+  @Test
+  void aScriptMayMoveMuchDataButNotKeepACopy() {
+    startSmall();
+    String queue = key(1);
+    String keys = "2 " + queue + " {" + queue + "}other";
+    fillQueue(queue);
+
+    String copy =
+        "redis.call('lpop',KEYS[1])"
+            + " redis.call('rpush',KEYS[2],unpack(redis.call('lrange',KEYS[1],0,399)))";
+    assertStarts(MISCONF, call(eval(copy + " return 1", keys)));
+    check("LLEN " + queue, ":" + jobs);
+    check(eval(copy + " redis.call('ltrim',KEYS[1],400,-1) return 1", keys), ":1");
+  }
+
   @Test
   void aScriptWhoseFirstWriteIsRefusedUndoesItsBlock() {
     startSmall();

@@ -19,6 +19,8 @@ final class ClientOutput {
   private static final int DROPPED_MAX = 4 << 20;
 
   private static final int PIECE_BYTES = 512 << 10;
+  private static final int STUCK_BYTES = 64 << 10;
+  private static final long STUCK_NANOS = 1_000_000_000;
 
   private final Connections connections;
   private final RouterLoop loop;
@@ -45,6 +47,10 @@ final class ClientOutput {
 
   private boolean writing;
   private long counted;
+
+  /** When the socket last took bytes, or the output began to pile up. */
+  private long movedAt;
+
   private boolean discarded;
   private long dropped;
 
@@ -74,11 +80,17 @@ final class ClientOutput {
   long count() {
     long now = unsent() - longBytes;
     if (now != counted) {
+      movedAt = now < counted || counted == 0 ? loop.now() : movedAt;
       loop.clients().unsentChanged(now - counted);
       loop.clusterClient().large().outputChanged(now - counted);
       counted = now;
     }
     return now;
+  }
+
+  /** Whether the client has much to read, and has read nothing for a while. */
+  boolean isStuck(long now) {
+    return count() > STUCK_BYTES && now - movedAt > STUCK_NANOS;
   }
 
   /**
@@ -192,6 +204,7 @@ final class ClientOutput {
 
   private void written(boolean success) {
     writing = false;
+    movedAt = loop.now();
     if (success) {
       writeNext();
     } else {

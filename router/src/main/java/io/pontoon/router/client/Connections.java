@@ -104,6 +104,8 @@ final class Connections implements RouterLoop.Front {
     leaving.removeIf(ClientConnection::hasLeft);
     if (loop.clients().unsentBytes() > loop.limits().unsentBytes()) {
       disconnectLargest();
+    } else if (loop.clusterClient().large().isStarved()) {
+      disconnectStuck(now);
     }
   }
 
@@ -204,6 +206,26 @@ final class Connections implements RouterLoop.Front {
           .disconnect(
               "all output buffers together exceed maxmemory-clients, and this client's is the"
                   + " largest");
+    }
+  }
+
+  /**
+   * Called while replies wait at the nodes for room. They keep the output below {@code
+   * maxmemory-clients}, so clients that never read would otherwise hold that room for good.
+   */
+  private void disconnectStuck(long now) {
+    long step = loop.limits().unsentBytes() / 8;
+    if (loop.clients().unsentBytes() <= step) {
+      return;
+    }
+    long freed = 0;
+    for (ClientConnection each : List.copyOf(connections)) {
+      if (freed <= step && each.output().isStuck(now) && !each.client().state().noEvict) {
+        freed += each.output().count();
+        loop.counters().evictedClients().increment();
+        each.client()
+            .disconnect("it does not read its replies, and other clients wait for their memory");
+      }
     }
   }
 

@@ -9,6 +9,8 @@ import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplySource;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,6 +56,9 @@ final class Downloads {
 
   /** When a piece of a reply that had to queue for heap last arrived. */
   private long progressAt = Long.MIN_VALUE;
+
+  /** This loop's part of {@link LargeLimits#isStarved}. */
+  private boolean isStarved;
 
   private record Name(int node, int group, long id) {}
 
@@ -117,13 +122,20 @@ final class Downloads {
     download.consumer.onHeldByNode();
   }
 
-  /** Begins the downloads for which there is heap, and ends those that have waited in vain. */
+  /**
+   * Begins the downloads for which there is heap, and ends those that have waited in vain. Clients
+   * with unread replies come last, so that they cannot take all the heap that becomes free.
+   */
   void admit(long now) {
-    if (waiting.isEmpty()) {
+    if (waiting.isEmpty() && !isStarved) {
       return;
     }
+    List<Download> inOrder = new ArrayList<>(waiting);
+    inOrder.sort(Comparator.comparing(each -> each.account.isBehind()));
     boolean isQueueBlocked = false;
-    for (Download each : List.copyOf(waiting)) {
+    boolean isReaderBlocked = false;
+    boolean starves = false;
+    for (Download each : inOrder) {
       HeldReplies account = each.account;
       if (!waiting.contains(each)) {
         continue;
@@ -133,13 +145,20 @@ final class Downloads {
       }
       if (!account.isReserved(each.round) && !account.awaitsParts() && account.refusal() == null) {
         each.hasQueued = account.mustQueue();
-        boolean isStalled = isStalled(each, isQueueBlocked, now);
+        boolean isBehind = account.isBehind();
+        boolean isStalled = isStalled(each, isQueueBlocked, now) && !(isBehind && isReaderBlocked);
         if ((isStalled || !each.hasQueued || !isQueueBlocked)
             && !account.reserveAnnounced(isStalled)) {
           isQueueBlocked |= each.hasQueued && account.refusal() == null;
+          isReaderBlocked |= isQueueBlocked && !isBehind;
+          starves |= each.hasQueued && !isBehind && now - each.began > STALL_NANOS;
         }
       }
       proceed(each, now);
+    }
+    if (starves != isStarved) {
+      isStarved = starves;
+      cluster.large().starvedChanged(starves);
     }
   }
 
@@ -266,7 +285,7 @@ final class Downloads {
 
   /** Returns whether any reply is still being fetched. */
   boolean onTimer(long now) {
-    if (downloads.isEmpty()) {
+    if (downloads.isEmpty() && !isStarved) {
       return false;
     }
     admit(now);

@@ -245,6 +245,11 @@ public final class PendingReply implements ReplySink, Timing, ReplyConsumer {
   }
 
   @Override
+  public boolean isBehind() {
+    return owner != null && !owner.isClosed() && owner.transport().unsentBytes() > 0;
+  }
+
+  @Override
   public boolean takesSlices() {
     return delay == null && copies(false) == 1;
   }

@@ -45,6 +45,11 @@ final class Computed implements ReplySink, ReplyConsumer {
   }
 
   @Override
+  public boolean isBehind() {
+    return sink.consumer().isBehind();
+  }
+
+  @Override
   public void onHeldByNode() {
     giveBack();
   }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -278,10 +279,7 @@ class LargeRepliesTest {
       for (int i = 0; i < clients; i++) {
         client.ask("RPUSH", "{queue}:next", element);
       }
-      Await.until(
-          "all clients wait",
-          Await.PATIENCE,
-          () -> client.ask("INFO", "clients").text().contains("blocked_clients:" + clients));
+      awaitBlocked(client, clients);
       client.ask("RENAME", "{queue}:next", "queue");
     }
     popped.join();
@@ -316,6 +314,44 @@ class LargeRepliesTest {
         assertEquals("*2", client.readHead().strip());
       }
     }
+  }
+
+  /**
+   * Their unread replies fill the heap, but stay below {@code maxmemory-clients}. More than sixteen
+   * such clients would also make the router shed the commands from their address.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, GET @string", "16, GETRANGE @string 0 999999"})
+  void clientsThatDoNotReadKeepNoReplyAndNoElementFromOthers(int depth, String read) {
+    List<List<String>> pipeline = Collections.nCopies(depth, cases.words(read));
+    String element = LargeReadCases.element(0).repeat(16);
+    List<RespConnection> idle = new ArrayList<>();
+    try (RespConnection client = cluster.connect()) {
+      try (RespConnection leaving = cluster.connect()) {
+        client.ask("RPUSH", "{jobs}:next", element);
+        leaving.send("BLPOP", "jobs", "0");
+        awaitBlocked(client, 1);
+        for (int i = 0; i < 12; i++) {
+          idle.add(cluster.connect());
+          send(idle.getLast(), pipeline);
+        }
+        client.ask("RENAME", "{jobs}:next", "jobs");
+      }
+      send(client, List.of(cases.words("MGET @string")));
+      assertEquals(expectedStrings(1), Summary.of(client.readRaw()));
+      Await.until(
+          "the element is back", Await.PATIENCE, () -> client.ask("LLEN", "jobs").number() == 1);
+      client.ask("DEL", "jobs");
+    } finally {
+      idle.forEach(RespConnection::close);
+    }
+  }
+
+  private static void awaitBlocked(RespConnection client, int clients) {
+    Await.until(
+        "all clients wait",
+        Await.PATIENCE,
+        () -> client.ask("INFO", "clients").text().contains("blocked_clients:" + clients));
   }
 
   private static void atOnce(int clients, IntConsumer work) {

@@ -170,6 +170,11 @@ public final class HeldReplies {
     return announced > SMALL_MAX && reserved == 0 && consumer.isReady();
   }
 
+  /** See {@link ReplyConsumer#isBehind}. */
+  public boolean isBehind() {
+    return consumer.isBehind();
+  }
+
   /** Whether the request holds a reservation, and so may keep others waiting while it waits. */
   public boolean hasReservation() {
     return reserved > 0;

@@ -4,6 +4,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -51,6 +52,7 @@ public final class LargeLimits {
   private final AtomicLong taken = new AtomicLong();
   private final AtomicLong parked = new AtomicLong();
   private final AtomicLong output = new AtomicLong();
+  private final AtomicInteger starvedLoops = new AtomicInteger();
 
   public LargeLimits(int pieceBytes, long heap) {
     this.heap = heap;
@@ -155,6 +157,16 @@ public final class LargeLimits {
   /** Counts replies that clients have not read, including those that are being fetched. */
   public void outputChanged(long by) {
     output.addAndGet(by);
+  }
+
+  /** Called by a loop when it begins or ceases to be {@linkplain #isStarved starved}. */
+  public void starvedChanged(boolean isStarved) {
+    starvedLoops.addAndGet(isStarved ? 1 : -1);
+  }
+
+  /** Whether a client that has read all its replies has long been waiting for room for the next. */
+  public boolean isStarved() {
+    return starvedLoops.get() > 0;
   }
 
   /** The bytes that are taken or parked. */

@@ -34,6 +34,11 @@ public interface ReplyConsumer {
     return true;
   }
 
+  /** Whether the client has yet to read earlier replies. Other clients' replies then go first. */
+  default boolean isBehind() {
+    return false;
+  }
+
   /** Whether the reply is no longer needed. Its sink then gets an error instead. */
   default boolean isDiscarded() {
     return false;

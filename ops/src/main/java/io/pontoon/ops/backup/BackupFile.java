@@ -18,6 +18,8 @@ import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.disk.AnnouncedReserves;
+import io.pontoon.ops.disk.DiskReserve;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.io.IOException;
@@ -90,7 +92,7 @@ public final class BackupFile {
   private final RdbTarget server;
   private Path tempDirectory;
   private long memoryBytes = MEMORY_BYTES_MAX;
-  private DiskReserve reserve = DiskReserve.NONE;
+  private DiskReserve reserve = AnnouncedReserves.OF_HOST;
   private List<String> warnings = List.of();
 
   public BackupFile(Endpoint from, Path file) {

@@ -3,6 +3,8 @@ package io.pontoon.ops.backup;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.disk.AnnouncedReserves;
+import io.pontoon.ops.disk.DiskReserve;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -58,10 +60,10 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
    *     then
    */
   public long save(Keys keys) throws IOException {
-    return save(keys, DiskReserve.NONE);
+    return save(keys, AnnouncedReserves.OF_HOST);
   }
 
-  /** As {@link #save(Keys)}, but it fails before it takes a node's reserve. */
+  /** As {@link #save(Keys)}, for a process that may have nodes of its own. */
   long save(Keys keys, DiskReserve reserve) throws IOException {
     Path unfinished = unfinished(file);
     Thread onInterrupt = new Thread(() -> unfinished.toFile().delete());

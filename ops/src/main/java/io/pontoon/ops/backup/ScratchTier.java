@@ -7,6 +7,8 @@ import io.pontoon.node.lane.tier.ColdDirectory;
 import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.store.cold.TierUsage;
+import io.pontoon.ops.disk.AnnouncedReserves;
+import io.pontoon.ops.disk.DiskReserve;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ public final class ScratchTier extends NodeTier {
    */
   public static <T, E extends Exception> T run(Path directory, long memoryBytes, Work<T, E> work)
       throws IOException, E {
-    return run(directory, memoryBytes, DiskReserve.NONE, work);
+    return run(directory, memoryBytes, AnnouncedReserves.OF_HOST, work);
   }
 
   static <T, E extends Exception> T run(

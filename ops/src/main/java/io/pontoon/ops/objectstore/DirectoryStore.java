@@ -1,6 +1,7 @@
 package io.pontoon.ops.objectstore;
 
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.ops.disk.AnnouncedReserves;
 import io.pontoon.ops.objectstore.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +52,7 @@ public final class DirectoryStore implements ObjectStore {
     Path unfinished = directory.resolve(UNFINISHED_PREFIX + UUID.randomUUID());
     try {
       createDirectory(directory);
+      AnnouncedReserves.OF_HOST.check(directory, content.length);
       try {
         write(unfinished, content);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);

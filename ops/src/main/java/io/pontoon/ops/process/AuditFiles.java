@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 
 import ch.qos.logback.core.rolling.RolloverFailure;
 import io.pontoon.common.env.PrivateFiles;
-import io.pontoon.ops.backup.DiskReserve;
+import io.pontoon.ops.disk.DiskReserve;
 import io.pontoon.router.audit.AuditLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

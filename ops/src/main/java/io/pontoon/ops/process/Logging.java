@@ -6,10 +6,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
-import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.pontoon.common.config.LogConfig;
@@ -89,10 +87,9 @@ public final class Logging {
     return (LoggerContext) LoggerFactory.getILoggerFactory();
   }
 
-  private static FileAppender<ILoggingEvent> rotating(Path file) {
-    RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
+  private static LogFile rotating(Path file) {
+    LogFile appender = new LogFile(file, NodeReserves.OF_PROCESS, System.err);
     appender.setContext(context());
-    appender.setFile(file.toString());
     SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
     trigger.setContext(context());
     trigger.setMaxFileSize(new FileSize(FILE_BYTES_MAX));

@@ -10,6 +10,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.ops.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;

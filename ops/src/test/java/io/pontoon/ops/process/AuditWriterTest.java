@@ -8,7 +8,7 @@ import io.pontoon.common.config.AuditConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
-import io.pontoon.ops.backup.DiskReserve;
+import io.pontoon.ops.disk.DiskReserve;
 import io.pontoon.router.audit.Actor;
 import io.pontoon.router.audit.AuditLog;
 import io.pontoon.router.audit.AuditRecord;

@@ -10,6 +10,7 @@ import io.pontoon.common.tls.Tls;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.process.Components;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
 import java.io.IOException;
@@ -48,12 +49,21 @@ final class SharedVolumeTest {
       String refusal = client.call("BACKUP", "PATH", "full.rdb").text();
       assertTrue(refusal.contains("MiB that the node reserves on this volume"), refusal);
       assertArrayEquals(new String[0], backups.toFile().list());
+      assertToolIsRefused(backups.resolve("tool.rdb"), port);
+      assertArrayEquals(new String[0], backups.toFile().list());
       assertEquals("OK", client.call("SCRIPT", "FLUSH").text());
       Await.until(
           "the record", Await.PATIENCE, () -> Processes.read(changes).contains("SCRIPT FLUSH"));
 
       Files.delete(other);
       assertFalse(client.call("BACKUP", "PATH", "roomy.rdb").isError());
+    }
+  }
+
+  private static void assertToolIsRefused(Path file, int port) throws Exception {
+    try (Launcher launcher = new Launcher("shared-volume")) {
+      String said = launcher.run("backup", file.toString(), "--server", "127.0.0.1:" + port).text();
+      assertTrue(said.contains("MiB that the node reserves on this volume"), said);
     }
   }
 

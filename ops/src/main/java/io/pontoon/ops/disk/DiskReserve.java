@@ -1,4 +1,4 @@
-package io.pontoon.ops.backup;
+package io.pontoon.ops.disk;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -270,9 +270,7 @@ public final class EntryWriter {
       traffic.add((long) ENTRY_BYTES + keyLength + valueLength);
       entry = allocate(slot, size, isStub ? 0 : valueLength);
     } else {
-      int longer = valueLength - Cell.valueLength(arena.address(before));
-      traffic.grow(longer);
-      traffic.add(longer);
+      lengthened(valueLength - Cell.valueLength(arena.address(before)));
       used = use.again(Cell.access(arena.address(before)));
       indexes.replacing(arena.address(before), type);
       leaving(before, slot, hash);
@@ -364,8 +362,7 @@ public final class EntryWriter {
     }
     cell = arena.address(grown);
     Cell.valueLength(cell, newLength);
-    traffic.grow(newLength - length);
-    traffic.add(newLength - length);
+    lengthened(newLength - length);
     if (grown == entry || !CellArena.isMapped(grown)) { // A new file reads as zeros.
       NativeMemory.zero(Cell.valueAt(cell) + length, newLength - length);
     }
@@ -721,5 +718,10 @@ public final class EntryWriter {
     made(made, slot, hash);
     place(made, slot, hash);
     return made;
+  }
+
+  private void lengthened(int bytes) {
+    traffic.grow(bytes);
+    traffic.add(bytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.ops.disk;
 
+import io.pontoon.common.env.Clock;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class AnnouncedReserves implements DiskReserve {
+  private static final Clock CLOCK = Clock.system();
+
   public static final AnnouncedReserves OF_HOST =
       new AnnouncedReserves(Path.of(System.getProperty("java.io.tmpdir")));
 
@@ -32,9 +35,10 @@ public final class AnnouncedReserves implements DiskReserve {
   private static final long KEPT_NANOS = 1_000_000_000;
 
   private final Path place;
-  private @Nullable UserPrincipal self;
-  private Map<Long, Long> byVolume = Map.of();
-  private long readAt = System.nanoTime() - KEPT_NANOS;
+  private volatile @Nullable UserPrincipal self;
+  private volatile Reading last = new Reading(Map.of(), CLOCK.monotonicNanos() - KEPT_NANOS);
+
+  private record Reading(Map<Long, Long> byVolume, long at) {}
 
   AnnouncedReserves(Path place) {
     this.place = place;
@@ -56,6 +60,7 @@ public final class AnnouncedReserves implements DiskReserve {
       Files.deleteIfExists(file);
       return;
     }
+    file.toFile().deleteOnExit();
     Path unfinished = Files.createTempFile(place, PREFIX, ".new");
     try {
       Files.writeString(
@@ -70,14 +75,15 @@ public final class AnnouncedReserves implements DiskReserve {
   }
 
   @Override
-  public synchronized long bytesAt(Path directory) {
-    if (System.nanoTime() - readAt >= KEPT_NANOS) {
+  public long bytesAt(Path directory) {
+    Map<Long, Long> byVolume = last.byVolume;
+    if (CLOCK.monotonicNanos() - last.at >= KEPT_NANOS) {
       try {
         byVolume = read();
       } catch (IOException | DirectoryIteratorException unreadable) {
         // A node has just stopped, or the place is not usable. The last result stays in force.
       }
-      readAt = System.nanoTime();
+      last = new Reading(byVolume, CLOCK.monotonicNanos());
     }
     return byVolume.isEmpty() ? 0 : byVolume.getOrDefault(volumeOf(directory), 0L);
   }

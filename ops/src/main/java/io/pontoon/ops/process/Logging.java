@@ -15,6 +15,8 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.choice.LogLevel;
 import io.pontoon.common.env.ErrorText;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +90,9 @@ public final class Logging {
   }
 
   private static LogFile rotating(Path file) {
-    LogFile appender = new LogFile(file, NodeReserves.OF_PROCESS, System.err);
+    PrintStream console =
+        new PrintStream(ConsoleTarget.SystemErr.getStream(), true, StandardCharsets.UTF_8);
+    LogFile appender = new LogFile(file, NodeReserves.OF_PROCESS, console);
     appender.setContext(context());
     SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
     trigger.setContext(context());

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -30,22 +31,22 @@ final class NodeReserves implements DiskReserve {
   private static final long STEP_BYTES = 1 << 20;
 
   private final Map<Node, NodeConfig> nodes = new ConcurrentHashMap<>();
+  private final AtomicBoolean isAnnouncing = new AtomicBoolean();
+
+  /** Owned by the announcing thread. */
   private Map<Long, Long> announced = Map.of();
-  private boolean isAnnouncing;
 
   private NodeReserves() {}
 
-  synchronized void add(Node node, NodeConfig config) {
+  void add(Node node, NodeConfig config) {
     nodes.put(node, config);
-    if (!isAnnouncing) {
-      isAnnouncing = true;
+    if (isAnnouncing.compareAndSet(false, true)) {
       Thread.ofPlatform().daemon().name("disk-reserve").start(this::keepAnnouncing);
     }
   }
 
   void remove(Node node) {
     nodes.remove(node);
-    announce();
   }
 
   private void keepAnnouncing() {
@@ -55,7 +56,7 @@ final class NodeReserves implements DiskReserve {
     }
   }
 
-  private synchronized void announce() {
+  private void announce() {
     Map<Long, Long> reserves = byVolume();
     reserves.replaceAll((_, bytes) -> Math.ceilDiv(bytes, STEP_BYTES) * STEP_BYTES);
     try {

@@ -250,7 +250,7 @@ public final class CompoundCommand {
       return length == WriteNumber.LENGTH;
     }
     return spec == block
-        ? length == BLOCK_ID || length == BLOCK_ID_WITH_TICKET || length == BLOCK_ID_REVISED
+        ? length == BLOCK_ID || length == BLOCK_ID_WITH_TICKET || length >= BLOCK_ID_REVISED
         : length == 0 || length == WATCH_ID;
   }
 
@@ -370,6 +370,7 @@ public final class CompoundCommand {
     boolean sound =
         args.count() >= 2
             && isId(spec, args.length(0))
+            && (spec != block || StoredPop.isAbsentOrValid(table, args))
             && isNumber(args, 1)
             && firstCommand(args) <= args.count()
             && (spec != block && spec != once || firstCommand(args) == args.count() - 1);

@@ -275,6 +275,9 @@ public final class ClusterVersion {
   /** From here on a run for one group can continue in later batches, before it has replies. */
   public static final int CONTINUED_RUNS = 11;
 
+  /** From here on a pop over several groups is stored with its waits, for a group to execute. */
+  public static final int STORED_POPS = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -2,6 +2,7 @@ package io.pontoon.node.blocked;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.StoredPop;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.transaction.LockTable;
@@ -68,6 +69,9 @@ public final class BlockedCommands {
 
   /** Precedes all of these for a command that was sent at cluster version 6 or later. */
   private static final int REVISED = 4;
+
+  /** Stands between the ticket and the state, with the stored pop behind it. */
+  private static final int POP = 5;
 
   private static final int TICKETS_PER_MILLI = 1_000;
 
@@ -270,6 +274,7 @@ public final class BlockedCommands {
 
   private final LinkedKeys linked = new LinkedKeys();
   private final ConsumerTurns consumerTurns = new ConsumerTurns();
+  private final StoredPops pops = new StoredPops();
   private int bytes;
   private long allowed = Long.MAX_VALUE;
   private long arrivals;
@@ -301,6 +306,20 @@ public final class BlockedCommands {
 
   public LinkedKeys linked() {
     return linked;
+  }
+
+  public StoredPops pops() {
+    return pops;
+  }
+
+  /** Stores a pop with the waiting command that has this ID. */
+  public void storePop(long id, StoredPop pop) {
+    bytes += pops.add(id, pop);
+  }
+
+  /** Drops the pop that is stored with a command, if it has one. */
+  public void dropPop(long id) {
+    bytes -= pops.remove(id);
   }
 
   /** Bytes on the heap, about. */
@@ -504,6 +523,7 @@ public final class BlockedCommands {
   }
 
   private void stopWaiting(Command command) {
+    dropPop(command.id);
     if (command.isLinking) {
       command.isLinking = false;
       linked.count(command.keys, -1);
@@ -541,6 +561,11 @@ public final class BlockedCommands {
     command.from.count(command, 1);
     replied.add(command);
     expireAt = Math.min(expireAt, now + REPLY_MILLIS);
+  }
+
+  /** The commands that {@link #takeReplied} will return. */
+  List<Command> replied() {
+    return replied;
   }
 
   /** What has got its reply since the last call. */
@@ -581,6 +606,11 @@ public final class BlockedCommands {
     return changed.isEmpty() ? null : changed.removeFirst();
   }
 
+  /** Null if no command waits for the key. */
+  WaitQueue queue(ByteBuffer key) {
+    return waiting.get(key);
+  }
+
   /** See {@link WaitQueue#next}. */
   public Command next(ByteBuffer key, WaitKind kind, long elements, LockTable locks) {
     WaitQueue of = waiting.get(key);
@@ -591,6 +621,10 @@ public final class BlockedCommands {
   public int turns(ByteBuffer key) {
     WaitQueue of = waiting.get(key);
     return of == null ? 0 : of.turns();
+  }
+
+  public boolean awaits(ByteBuffer key) {
+    return waiting.containsKey(key);
   }
 
   public boolean awaitsAnyKey() {
@@ -771,6 +805,10 @@ public final class BlockedCommands {
         to.putByte(TICKET);
         to.putVarint(command.ticket);
       }
+      if (pops.find(command.id) instanceof StoredPops.Pop pop) {
+        to.putByte(POP);
+        to.putSized(pop.stored.command(), 0, pop.stored.command().length);
+      }
       to.putByte(command.reply != null ? REPLIED : command.turn != null ? TURN : WAITS);
       if (command.reply == null && command.turn != null) {
         to.putSized(command.turn, 0, command.turn.length);
@@ -818,6 +856,10 @@ public final class BlockedCommands {
       }
       if (state == TICKET) {
         command.ticket = from.nextVarint();
+        state = from.nextByte();
+      }
+      if (state == POP) {
+        storePop(id, new StoredPop(0, 0, from.nextSized()));
         state = from.nextByte();
       }
       if (state == TURN) {

@@ -18,8 +18,31 @@
  * stream has no cheap count of undelivered entries, so the later consumers of a consumer group wait
  * until the notified one has read, for at most half a second.
  *
- * <p>Rejected: waiting in the router, where a push wakes every client and the network decides the
- * order; locking the key until the notified client answers, which stalls the queue for a round
- * after every push.
+ * <h2>Pops over several groups in fewer rounds</h2>
+ *
+ * <p>A notification and a separate pop cost two round trips more than a pop in one group. So while
+ * rounds are slow, each wait carries the pop for its group's keys ({@code StoredPops}). The group
+ * executes it only in an entry that <em>grants</em> it, and only when the client's turn comes, so
+ * the order of the queue is unchanged. A leader predicts the turn when it proposes a write to the
+ * key ({@code EarlyPops}). Only one group at a time may have a grant:
+ *
+ * <ul>
+ *   <li>If one lane leads all groups, the router gives it a token ({@code PopTokens}). The lane
+ *       lends the token to the entry with the push, which then pops too. If the turn comes
+ *       unpredicted, as with a transaction's commit, the lane returns the token to the router.
+ *   <li>Otherwise the leader hints the router, which picks one group and sends {@code claim_pop}
+ *       while the push is being replicated. That saves one round trip.
+ * </ul>
+ *
+ * <p>A token lives only in its lane's memory. If it is not returned, as after a leader change, the
+ * router sends {@code revoke_pop} to all groups before it pops by itself or replies nil.
+ *
+ * <h2>Rejected alternatives</h2>
+ *
+ * <p>Letting every group pop and putting back the surplus, because other clients would see elements
+ * vanish and return; an ordinary pop after a hint, which could overtake an earlier client if the
+ * prediction is wrong; waiting in the router, where a push wakes every client and the network
+ * decides the order; locking the key until the notified client answers, which stalls the queue for
+ * a round after every push.
  */
 package io.pontoon.node.blocked;

@@ -9,6 +9,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Neighbors;
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.blocked.PopTokens;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.lane.archive.LaneArchive;
 import io.pontoon.node.lane.replicas.FollowerBacklogs;
@@ -67,6 +68,7 @@ import org.slf4j.LoggerFactory;
 public final class Lane implements ReplicaHost {
   private static final Logger logger = LoggerFactory.getLogger(Lane.class);
 
+  private final PopTokens popTokens = new PopTokens();
   private final int nodeId;
   private final LaneContext parts;
   private final Scheduler loop;
@@ -390,17 +392,17 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
+  public PopTokens popTokens() {
+    return popTokens;
+  }
+
+  @Override
   public Replica sibling(int group) {
     Replica replica = frames.serving(group);
     if (replica != null) {
       prepare(replica);
     }
     return replica;
-  }
-
-  /** The time that search queries have taken so far. */
-  public long queryNanos() {
-    return search.queryNanos();
   }
 
   @Override

@@ -49,7 +49,6 @@ final class LaneSearch {
   /** The replicas whose indexes lag, and which are woken after the next search turn. */
   private final LinkedHashSet<Replica> waiting = new LinkedHashSet<>();
 
-  private long queryNanos;
   private long waitingBytes;
   private long scheduledAt;
   private boolean isScheduled;
@@ -76,11 +75,6 @@ final class LaneSearch {
 
   LaneIndexes indexes() {
     return indexes;
-  }
-
-  /** The time that the steps of queries have taken so far. */
-  long queryNanos() {
-    return queryNanos;
   }
 
   void beginCycle() {
@@ -133,7 +127,7 @@ final class LaneSearch {
     long began = lane.monotonicNanos();
     followMemory();
     work.accept(slice);
-    queryNanos += lane.monotonicNanos() - began;
+    indexes().addQueryNanos(lane.monotonicNanos() - began);
   }
 
   void tick(long now) {

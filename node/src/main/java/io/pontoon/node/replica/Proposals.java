@@ -8,6 +8,7 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.blocked.EarlyPops;
 import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
@@ -21,6 +22,7 @@ import io.pontoon.node.replica.batch.BatchReply;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.ReadKind;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.search.WriterDelay;
 import java.util.ArrayDeque;
@@ -87,6 +89,7 @@ final class Proposals {
   private final ReadQueue readsBefore = new ReadQueue(ReadKind.LEASE);
 
   private final LongSupplier seeds;
+  private final EarlyPops.Leader popLeader;
 
   /**
    * An entry that was proposed here. The entry applied at this index is the same one if its term is
@@ -104,6 +107,8 @@ final class Proposals {
     this.raft = raft;
     this.seeds = seeds;
     this.growth = new GrowthAdmission(replica, host);
+    this.popLeader =
+        new EarlyPops.Leader(host.popTokens(), () -> replica.leads() && !replica.isClosed());
   }
 
   LogPayload.Builder builder() {
@@ -405,6 +410,7 @@ final class Proposals {
       replica.machine().beforeCommands(before, reads);
       readers.add(null);
     }
+    addGrants();
     replica.search().writerDelay().proposed(builder.length(), replica.now());
     BatchOrigin[] taken = takeOrigins();
     if (!replica.leads()) {
@@ -427,6 +433,14 @@ final class Proposals {
     } else {
       host.meters().refused().increment();
       replyAll(taken, Status.BUSY, replica.leaderNode());
+    }
+  }
+
+  private void addGrants() {
+    if (replica.leads()
+        && replica.machine() instanceof KeyspaceStateMachine machine
+        && machine.runs().grantPops(popLeader, raft.lastIndex() + 1, builder, reads)) {
+      readers.add(null);
     }
   }
 

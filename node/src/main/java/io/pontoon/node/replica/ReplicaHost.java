@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.topology.SlotMove;
+import io.pontoon.node.blocked.PopTokens;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.migration.RuleReply;
@@ -173,6 +174,11 @@ public interface ReplicaHost {
   /** The search indexes that a new replica shares with the others of its lane. */
   default LaneIndexes searchIndexes() {
     return new LaneIndexes(new SearchUsage(Integer.MAX_VALUE), null);
+  }
+
+  /** The tokens for blocked pops, which a new replica shares with the others of its lane. */
+  default PopTokens popTokens() {
+    return new PopTokens();
   }
 
   /** Another replica of the lane, prepared for input; null if it has none that serves the group. */

@@ -98,7 +98,7 @@ final class LaneLoad {
     }
     // Exclude the time of search queries. Every lane with a group works on every query, so
     // splitting a group would not reduce that time.
-    long used = lane.threadNanos() - lane.queryNanos();
+    long used = lane.threadNanos() - lane.searchIndexes().queryNanos();
     long period = begun ? now - measuredAt : 2 * PERIOD_MIN_NANOS;
     double busy = begun ? Math.clamp((double) (used - threadNanos) / period, 0, 1) : 0;
     begun = true;

@@ -9,6 +9,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.StoredPop;
 import io.pontoon.common.command.sample.CommandSampler;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
@@ -136,8 +137,9 @@ final class RandomTraffic {
       case "flush_scripts", "keyspace", "settings_revision", "search_step" -> of(row);
       case "watch" -> of(row, longs(1 + random.nextInt(RECENT)), 0, anyKey());
       case "unwatch" -> of(row, longs(1 + random.nextInt(RECENT)), anyKey());
-      case "block" -> block();
-      case "unblock", "wait_on" ->
+      case "block" -> random.nextInt(4) == 0 ? blockWithPop() : block();
+      case "claim_pop" -> of(row, longs(recent(blocked)), sampler.key("list"));
+      case "unblock", "wait_on", "revoke_pop" ->
           of(row, longs(random.nextBoolean() ? recent(blocked) : group.waiting));
       case "late" -> of(row, longs(PartCommand.LOOP), longs(group.waiting));
       case "prepare" -> prepare();
@@ -291,6 +293,17 @@ final class RandomTraffic {
   private byte[] block(byte[] command) {
     byte[] id = Arrays.copyOf(longs(++blocked, PartCommand.LOOP), CompoundCommand.BLOCK_ID_REVISED);
     return PartCommand.holding(COMPOUND.block(), id, List.of(), List.of(command));
+  }
+
+  private byte[] blockWithPop() {
+    String key = sampler.key("list");
+    byte[] pop = new StoredPop(1, 2, of(TABLE.find("blpop"), key, 0)).encode();
+    byte[] id =
+        Arrays.copyOf(
+            longs(++blocked, PartCommand.LOOP), CompoundCommand.BLOCK_ID_REVISED + pop.length);
+    System.arraycopy(pop, 0, id, CompoundCommand.BLOCK_ID_REVISED, pop.length);
+    byte[] await = of(TABLE.internal("await"), "list", key, 0);
+    return PartCommand.holding(COMPOUND.block(), id, List.of(), List.of(await));
   }
 
   private byte[] upload(CommandSpec row) {

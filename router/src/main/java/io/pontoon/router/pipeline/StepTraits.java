@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A set of {@link StepTrait}s. All sets exist in advance, so routing a step allocates nothing. */
 @NullMarked
+@SuppressWarnings("EnumOrdinal") // The bits are neither stored nor sent.
 public record StepTraits(int bits) {
   private static final StepTraits[] ALL =
       IntStream.range(0, 1 << StepTrait.values().length)

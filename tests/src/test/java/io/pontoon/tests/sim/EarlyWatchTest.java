@@ -64,6 +64,23 @@ final class EarlyWatchTest extends DistantScenario {
     assertTrue(executes());
   }
 
+  /** The entry that cancels the first client's wait names no key, but lets the second one pop. */
+  @Test
+  void aReadShowsAPopThatAnEarlierEntryWakes() {
+    start(Layout.ONE_LEADER, true);
+    SimClient leaving = client();
+    send(leaving, router(2), "BLMOVE " + first + " " + last + " LEFT LEFT 0");
+    pass(5 * TRIP);
+    send(client(), router(1), "BRPOP " + first + " 0");
+    pass(5 * TRIP);
+    delay(leader(1), router(2), SECOND);
+    finish(send("LPUSH " + first + " x"));
+    leaving.hangUp();
+    pass(TRIP / 8);
+    finish(send("WATCH " + first));
+    assertEquals(":0", finish(send("LLEN " + first)));
+  }
+
   @Test
   void aWatchSurvivesItsLeaderOnceTheEntryHasLeft() {
     startBesideLeader();

@@ -75,7 +75,7 @@ final class PathTripsTest extends DistantScenario {
       Cost least =
           Stream.generate(() -> cost(row))
               .limit(3)
-              .min(Comparator.comparing(Cost::syncs))
+              .min(Comparator.comparingLong(Cost::syncs))
               .orElseThrow();
       String cost = least.trips + " | " + least.syncs;
       if (!cost.equals(row.get(1) + " | " + row.get(2))) {

@@ -59,7 +59,7 @@ final class RoundTripsTest extends DistantScenario {
     row("a job", this::job, 6, 6, 6);
     row("WATCH, GET, MULTI", () -> alone("WATCH " + first, "GET " + first, multi), 4, 4, 4);
     row("waking BRPOP", () -> waking(last), 2, 2, 2);
-    row("waking BRPOP of two lists", () -> waking(first, last), 2, 4, 4);
+    row("waking BRPOP of two lists", () -> waking(first, last), 2, 2, 3);
     row("a GET each millisecond", () -> arriving(i -> "GET " + either.apply(i)), 1, 1, 1);
     row(
         "a SET each millisecond",

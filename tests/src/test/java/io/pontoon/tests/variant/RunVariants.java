@@ -126,5 +126,13 @@ final class RunVariants {
                   "",
                   1,
                   "EXEC has missed a change")
-              .under("EarlyWatchTest#aLostWatchIsNotTakenUpLater", 0));
+              .under("EarlyWatchTest#aLostWatchIsNotTakenUpLater", 0),
+          Variant.of(
+                  "a watch is confirmed behind an entry that wakes a pop",
+                  NODE + "replica/machine/RunState.java",
+                  "!isAwaited(args)",
+                  "true",
+                  1,
+                  "expected: <:0>")
+              .under("EarlyWatchTest#aReadShowsAPopThatAnEarlierEntryWakes", 0));
 }

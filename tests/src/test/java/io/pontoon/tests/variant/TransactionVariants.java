@@ -171,8 +171,8 @@ final class TransactionVariants {
           Variant.of(
                   "pipelined reads of different cycles count as one moment",
                   ROUTER + "pipeline/ReadRun.java",
-                  "read.moment == 0 || read.moment != changedMoment",
-                  "read.moment == 0",
+                  "read.moment != 0 && read.moment == changedMoment;",
+                  "read.moment != 0;",
                   10,
                   "GET .* was: <.old>")
               .under("write-between-reads", 0),

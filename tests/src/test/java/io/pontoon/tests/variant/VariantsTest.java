@@ -157,7 +157,9 @@ class VariantsTest {
 
   @TestFactory
   Stream<DynamicTest> ofTransactionsAreCaught() {
-    return hunts(TRANSACTIONS, ClusterVariants.SIMULATION, TransactionVariants.ALL);
+    return Stream.concat(
+        hunts(TRANSACTIONS, ClusterVariants.SIMULATION, TransactionVariants.ALL),
+        hunts(TRANSACTIONS, RunVariants.SCENARIOS, PopVariants.IN_SCENARIOS));
   }
 
   @TestFactory
@@ -343,6 +345,7 @@ class VariantsTest {
                 ScriptVariants.IN_SCENARIOS,
                 RunVariants.ALL,
                 RunVariants.IN_SCENARIOS,
+                PopVariants.IN_SCENARIOS,
                 RaceVariants.ALL,
                 ArchiveVariants.ALL,
                 SearchVariants.ALL,

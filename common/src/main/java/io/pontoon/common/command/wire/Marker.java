@@ -28,7 +28,9 @@ enum Marker {
   NOT_TRIED(24, 0, _ -> new Signal.NotTried()),
   CHANGED(25, 0, _ -> new Signal.Changed()),
   LINKS(26, 0, in -> new Signal.NeedsOtherKeys(take(in, in.remaining()))),
-  IN_PIECES(29, 14, Marker::readInPieces);
+  IN_PIECES(29, 14, Marker::readInPieces),
+  PUSH_PROPOSED(30, 0, in -> new Signal.PushProposed(take(in, in.remaining()))),
+  TOKEN_RETURNED(31, 0, _ -> new Signal.TokenReturned());
 
   /**
    * The signals that are RESP errors, by their text. A signal that the router does not handle

@@ -20,6 +20,8 @@ public sealed interface Signal
         Signal.Blocked,
         Signal.Resend,
         Signal.Cancelled,
+        Signal.PushProposed,
+        Signal.TokenReturned,
         Signal.InPieces,
         Signal.Changed,
         Signal.Publishes {
@@ -188,6 +190,29 @@ public sealed interface Signal
     @Override
     public byte[] reply() {
       return Marker.CANCELLED.begin(0).array();
+    }
+  }
+
+  /**
+   * The leader is proposing a write that will probably make it a waiting command's turn at this
+   * key. The command keeps waiting, and the signal may be lost.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record PushProposed(byte[] key) implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.PUSH_PROPOSED.begin(key.length).put(key).array();
+    }
+  }
+
+  /**
+   * No lane has used the token of a waiting command's {@code StoredPop}, and none will. The command
+   * keeps waiting, and the signal may be lost.
+   */
+  record TokenReturned() implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.TOKEN_RETURNED.begin(0).array();
     }
   }
 

@@ -4,6 +4,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.StoredPop;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
@@ -45,6 +46,8 @@ public final class BlockingCommands {
     binder.bind(table.internal("late"), BlockingCommands::late);
     binder.bind(table.internal("await"), BlockingCommands::await);
     binder.bind(table.internal("wait_on"), BlockingCommands::waitOn);
+    binder.bind(table.internal("claim_pop"), BlockingCommands::claimPop);
+    binder.bind(table.internal("revoke_pop"), BlockingCommands::revokePop);
     return functions;
   }
 
@@ -74,8 +77,11 @@ public final class BlockingCommands {
     }
     byte[] changed = changed(args, command, held);
     byte[] waiting = changed == null ? args.bytes(command) : changed;
-    boolean revised = args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
+    boolean revised = args.length(0) >= CompoundCommand.BLOCK_ID_REVISED;
     if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting, ticket(x, keys), revised)) {
+      if (StoredPop.of(args) instanceof StoredPop pop) {
+        x.blocked.storePop(id(args, 0, 0), pop);
+      }
       byte[] nil = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
       x.reply.truncate(begin);
       x.reply.raw(new Signal.Blocked(held.parser.timeoutMillis(), changed, nil).reply());
@@ -149,6 +155,22 @@ public final class BlockingCommands {
       }
     }
     x.reply.ok();
+  }
+
+  /** A command that has its turn is woken again, and then executes its pop. */
+  private static void claimPop(Execution x) {
+    long id = id(x.args, 0, 0);
+    if (x.blocked.pops().grant(id)) {
+      x.blocked.waitOn(x.blocked.find(id));
+    }
+    x.reply.ok();
+  }
+
+  private static void revokePop(Execution x) {
+    long id = id(x.args, 0, 0);
+    BlockedCommands.Command command = x.blocked.find(id);
+    x.blocked.dropPop(id);
+    x.reply.integer(command != null && command.reply() != null ? 1 : 0);
   }
 
   /**
@@ -267,7 +289,7 @@ public final class BlockingCommands {
   /** Returns whether it has got its reply or its turn. */
   private boolean carryOut(
       Execution x, BlockedCommands.Command command, ByteBuffer key, int place) {
-    byte[] encoded = command.encoded();
+    byte[] encoded = x.blocked.pops().toExecute(command);
     Execution held = x.nested();
     CommandCodec.readArgs(encoded, 0, encoded.length, held.args);
     x.result.replaceFrom(0);

@@ -119,7 +119,7 @@ public final class LockedKeys {
     }
     x.blocked.hear(loop);
     boolean revised =
-        spec == compound.block() && x.args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
+        spec == compound.block() && x.args.length(0) >= CompoundCommand.BLOCK_ID_REVISED;
     if (!x.blocked.add(id, loop, List.of(), encoded, 0, revised)) {
       x.reply.error(TOO_MANY);
       return;

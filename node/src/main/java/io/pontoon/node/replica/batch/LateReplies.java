@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.batch;
 
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.BatchTimes;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.blocked.BlockedCommands.Command;
@@ -23,6 +24,9 @@ public final class LateReplies {
   private static final byte GONE = 1;
   private static final byte EXPECTED = 2;
   private static final byte LOST = 3; // since cluster version 6
+
+  /** The ID is that of a wait, whose stored pop is granted; since cluster version 11. */
+  private static final byte GRANT = 4;
 
   private record Connection(BatchOrigin origin, long heardAt) {
     private boolean isOpen() {
@@ -103,13 +107,22 @@ public final class LateReplies {
     return !loop.isHeld() && (connection == null || connection.isOpen()) && loop.hasTickets();
   }
 
-  /** Applies what {@link #changes} has brought into the log. */
+  /** Encodes the grants of these waits' stored pops, in the form of {@link #changes}. */
+  public static byte[] grants(List<Long> ids) {
+    ByteBuffer grants = ByteBuffer.allocate(9 * ids.size());
+    ids.forEach(id -> grants.putLong(id).put(GRANT));
+    return grants.array();
+  }
+
+  /** Applies what {@link #changes} or {@link #grants} has brought into the log. */
   public static void apply(ByteBuffer changes, BlockedCommands blocked, long now) {
     while (changes.hasRemaining()) {
       long loop = changes.getLong();
       byte said = changes.get();
       if (said == EXPECTED) {
         blocked.expect(loop, now);
+      } else if (said == GRANT) {
+        blocked.pops().grant(loop);
       } else if (said == LOST) {
         blocked.drop(loop, now);
       } else {
@@ -121,6 +134,16 @@ public final class LateReplies {
   /** The command with this ID has waited for a lock, and was then executed in this time. */
   public void executed(long id, long nanos) {
     executions.put(id, nanos);
+  }
+
+  /** Sends a signal about a command that keeps waiting, if the way to its router is known. */
+  public void signal(Command command, Signal signal) {
+    Connection connection = connections.get(command.from().id());
+    if (connection != null) {
+      replies.clear();
+      replies.addLate(command.id(), signal.reply());
+      connection.origin.late(replies, BatchTimes.UNKNOWN);
+    }
   }
 
   /** Sends what has got its reply, where the way is known; routers ask for the rest. */

@@ -27,7 +27,7 @@ import java.util.Arrays;
  *   section CHECKSUM: 4: each replica takes the checksum of the state after this entry
  *   section SLOT:  5 | length 4 | SlotChange
  *   section MAP_PATCH: 6 | length 4 | MapPatch
- *   section ROUTERS: 7 | length 4 | router loops that the leader cannot reach any more or can again, each id 8 | 1: cannot
+ *   section ROUTERS: 7 | length 4 | router loops that the leader cannot reach any more or can again, each id 8 | 1: cannot; or granted pops
  *   section EVICTION: 8 | as SWEEP: keys to remove whether they expire or not
  *   section TRANSACTION: 9 | length 4 | TransactionEnd
  *   section SETTINGS: 10 | length 4 | ClusterSettings

@@ -222,10 +222,10 @@ final class BatchExecutor {
     this.prefetch = new BatchPrefetch(table, keyspace);
     this.predecessors = new Predecessors(sessions);
     this.large = new LargeCommand(table, state.uploads);
-    this.runs = new RunState(table, transactions, blocked, keyspace);
+    this.lateReplies = new LateReplies(blocked);
+    this.runs = new RunState(table, transactions, blocked, keyspace, lateReplies);
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
-    this.lateReplies = new LateReplies(blocked);
     this.accounting = new ReplyAccounting(replies, longReplies, state);
     freshReply();
   }

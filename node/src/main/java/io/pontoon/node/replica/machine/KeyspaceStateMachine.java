@@ -230,6 +230,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     executor.events.post(state.stamp);
     state.allow(Allowance.UNLIMITED);
     executor.notices.send(null);
+    executor.runs.earlyPops.endEntry(index, origins != null);
     executor.lateReplies.send(executor.longReplies);
     executor.end();
     reader.forget();

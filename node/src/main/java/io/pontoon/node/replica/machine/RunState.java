@@ -8,14 +8,20 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.blocked.EarlyPops;
 import io.pontoon.node.blocked.LinkedKeys;
 import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LateReplies;
+import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.run.Footprint;
 import io.pontoon.node.run.RecentChanges;
 import io.pontoon.node.run.Reservations;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -29,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class RunState {
+  final EarlyPops earlyPops;
   private final CommandTable table;
   private final CommandSpec watch;
   private final Transactions transactions;
@@ -49,7 +56,12 @@ public final class RunState {
   private KeyHashes linking = new KeyHashes(0);
 
   RunState(
-      CommandTable table, Transactions transactions, BlockedCommands blocked, Keyspace keyspace) {
+      CommandTable table,
+      Transactions transactions,
+      BlockedCommands blocked,
+      Keyspace keyspace,
+      LateReplies lateReplies) {
+    this.earlyPops = new EarlyPops(table, blocked, transactions::locks, lateReplies::signal);
     this.links = new LinkForecast(table, keyspace);
     this.blocked = blocked;
     this.linked = blocked.linked();
@@ -59,6 +71,28 @@ public final class RunState {
     this.changes = transactions.recentChanges();
     this.footprint = new Footprint(table, linked::contains);
     this.unapplied = new UnappliedWrites(table, new Footprint(table, linked::contains));
+  }
+
+  /**
+   * Grants the stored pops that the batches of the entry at {@code index} will wake, or hints their
+   * routers. Returns whether it has added a section to {@code before}, which precedes the batches.
+   */
+  public boolean grantPops(
+      EarlyPops.Leader leader, long index, LogPayload.Builder batches, LogPayload.Builder before) {
+    if (!earlyPops.beginProposal(leader)) {
+      return false;
+    }
+    List<Long> grants = new ArrayList<>();
+    LogPayload.Reader sections = new LogPayload.Reader();
+    for (sections.reset(batches); sections.next(); ) {
+      if (sections.kind() == LogPayload.BATCH) {
+        grants.addAll(earlyPops.predict(batches.array(), sections.start(), sections.end(), index));
+      }
+    }
+    if (!grants.isEmpty()) {
+      before.addRouters(LateReplies.grants(grants));
+    }
+    return !grants.isEmpty();
   }
 
   public Reservations reservations() {
@@ -213,11 +247,22 @@ public final class RunState {
         allLocked = footprint.isAnyKey();
       } else if (spec.id() == watch.id()
           && args.is(1, "0")
+          && !isAwaited(args)
           && !footprint.of(spec, 0, args).conflicts(locked)) {
         unchanged.accept(i);
       }
     }
     args.forget();
+  }
+
+  /** An entry that names none of these keys can still wake a command that is blocked on them. */
+  private boolean isAwaited(Args watched) {
+    for (int i = 2; i < watched.count(); i++) {
+      if (blocked.awaits(ByteBuffer.wrap(watched.array(), watched.offset(i), watched.length(i)))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -60,6 +60,7 @@ public final class LaneIndexes {
   private boolean isFarOver;
   private int firstKind;
   private long reviews;
+  private long queryNanos;
 
   /** {@code files} is null for a lane without a disk. */
   public LaneIndexes(SearchUsage usage, @Nullable GraphFiles files) {
@@ -292,5 +293,14 @@ public final class LaneIndexes {
   /** The keys of the saved graphs that a group should keep. */
   public List<Long> graphKeys(int group) {
     return withGraphs.stream().flatMap(index -> index.graphs().keysOf(group).stream()).toList();
+  }
+
+  /** The time that the steps of queries have taken so far. */
+  public long queryNanos() {
+    return queryNanos;
+  }
+
+  public void addQueryNanos(long nanos) {
+    queryNanos += nanos;
   }
 }

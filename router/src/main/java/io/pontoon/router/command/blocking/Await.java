@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** The arguments and the reply of {@code await}, which asks a group for a key with an element. */
@@ -39,6 +40,11 @@ final class Await {
       questions.add(Args.of(words));
     }
     return questions;
+  }
+
+  /** Returns the keys in the arguments of {@code await}. */
+  static List<byte[]> keys(Args await) {
+    return IntStream.range(1, await.count() - 1).mapToObj(await::bytes).toList();
   }
 
   /** Returns the key in {@code found} that comes first in the command. */

@@ -122,6 +122,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
    */
   private final @Nullable PopForm popForm;
 
+  private final PopPermission permission;
   private final List<BlockedPart> parts = new ArrayList<>();
   private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
@@ -197,6 +198,16 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     // A numbered write needs no put-back: its reply stays in the client session, where the client
     // can ask for it again.
     this.popForm = numbered == null ? PopForm.of(spec, command, session.database()) : null;
+    this.permission = new PopPermission(blocking, this, own);
+  }
+
+  PopPermission permission() {
+    return permission;
+  }
+
+  /** Whether the command only waits for its groups. */
+  boolean isIdle() {
+    return phase == Phase.WAIT && !ending;
   }
 
   private void enter(Phase next) {
@@ -490,7 +501,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  private void fail(Failure failure) {
+  void fail(Failure failure) {
     byte[] line = failure.reply();
     deliver(null, line, 0, line.length);
   }
@@ -607,7 +618,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
    *
    * @param pop the attempt that has produced the reply; null unless the command is a pop
    */
-  private void deliver(PutBacks.@Nullable Pop pop, byte[] from, int offset, int length) {
+  void deliver(PutBacks.@Nullable Pop pop, byte[] from, int offset, int length) {
     boolean popped = pop != null && PopForm.hasElements(from, offset);
     boolean connected = popped && client.transport().isConnected();
     if (pop != null && connected && !client.replies().isNext(pendingReply)) {
@@ -662,6 +673,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       streams.forEach(each -> addPart(blocking.xread, each));
     } else {
       awaitArgsByGroup().forEach(each -> addPart(blocking.await, each));
+      if (popForm != null && !isInBurst()) {
+        permission.offer(parts);
+      }
     }
     for (BlockedPart each : List.copyOf(parts)) {
       if (parts.contains(each)) { // a refusal of an earlier part may have removed this one
@@ -815,6 +829,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     if (isOver() || (isDirect && ending)) {
       return;
     }
+    if (permission.isAway()) {
+      permission.deferEnd(() -> end(text));
+      return;
+    }
     ending = true;
     endError = text;
     if (isDirect) {
@@ -862,6 +880,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     blocking.count(-1);
     endUsage.run();
     endMove();
+    permission.close();
     abandonParts();
     leaveTakeQueue();
     forgetWokenWith();

@@ -2,6 +2,7 @@ package io.pontoon.router.command.blocking;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.StoredPop;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.ReplyScan;
@@ -10,6 +11,7 @@ import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.scatter.StreamParts;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,15 @@ final class BlockedPart implements GroupWait.Owner {
   private final BlockingCommands blocking;
   private final BlockedCommand owner;
   private final Request request;
+  private final PopPermission permission;
+
+  /** The pop that the first transmission carries; null once that is sent, or if there is none. */
+  private @Nullable StoredPop stored;
+
+  /** Null unless the group may execute the stored pop. */
+  private PutBacks.@Nullable Pop pop;
+
+  private boolean isAbandoned;
 
   /** The current wait; null until the part is sent. */
   private @Nullable GroupWait wait;
@@ -38,6 +49,7 @@ final class BlockedPart implements GroupWait.Owner {
     this.blocking = blocking;
     this.owner = owner;
     this.request = request;
+    this.permission = owner.permission();
   }
 
   Request request() {
@@ -53,7 +65,30 @@ final class BlockedPart implements GroupWait.Owner {
     if (ending) {
       wait.end();
     }
-    blocking.send(request, wait);
+    if (pop != null) {
+      wait.mayPop(pop);
+    }
+    StoredPop carried = stored;
+    stored = null;
+    blocking.send(request, wait, carried);
+  }
+
+  /** Sets the pop that the group stores with this part. Call it before {@link #send}. */
+  void store(StoredPop storedPop) {
+    stored = storedPop;
+  }
+
+  /** See {@link GroupWait#mayPop}. */
+  void mayPop(PutBacks.@Nullable Pop attempt) {
+    pop = attempt;
+    if (wait != null) {
+      wait.mayPop(attempt);
+    }
+  }
+
+  /** The wait of the latest transmission; null until the part is sent. */
+  @Nullable GroupWait currentWait() {
+    return wait;
   }
 
   /**
@@ -76,6 +111,7 @@ final class BlockedPart implements GroupWait.Owner {
 
   /** Cancels the wait; the owner gets no further calls. */
   void abandon() {
+    isAbandoned = true;
     if (wait != null) {
       wait.abandon();
     }
@@ -109,11 +145,59 @@ final class BlockedPart implements GroupWait.Owner {
 
   @Override
   public void turn(byte[] from, int offset, int length) {
-    owner.onTurn(this, ReplyScan.content(from, offset));
+    byte[] key = ReplyScan.content(from, offset);
+    if (permission.isAway()) {
+      defer(() -> owner.onTurn(this, key));
+    } else {
+      owner.onTurn(this, key);
+    }
+  }
+
+  private void defer(Runnable event) {
+    permission.defer(
+        this,
+        () -> {
+          if (!isAbandoned) {
+            event.run();
+          }
+        });
+  }
+
+  @Override
+  public void notified(Signal signal) {
+    GroupWait current = Objects.requireNonNull(wait);
+    if (!(signal instanceof Signal.PushProposed push)) {
+      permission.onTokenVoid();
+    } else if (current.isBlocked() && !permission.isAway() && owner.isIdle()) {
+      permission.claim(this, current, push.key());
+    }
   }
 
   @Override
   public void finished(byte[] from, int offset, int length) {
+    if (pop != null && PopForm.hasElements(from, offset)) {
+      permission.onPopped(this);
+      owner.deliver(pop, from, offset, length);
+    } else if (!permission.isAway()) {
+      handle(from, offset, length);
+    } else if (ReplyScan.isError(from, offset) && Failure.ofReply(from, offset).isIndeterminate()) {
+      owner.deliver(null, from, offset, length);
+    } else {
+      byte[] reply = Arrays.copyOfRange(from, offset, offset + length);
+      if (Signal.of(reply) == null) {
+        // The group has not stored the part, or has used the token for a pop that failed.
+        permission.onTokenVoid();
+      }
+      if (permission.isAway()) {
+        defer(() -> handle(reply, 0, length));
+        permission.onUnused(this);
+      } else if (!isAbandoned) {
+        handle(reply, 0, length);
+      }
+    }
+  }
+
+  private void handle(byte[] from, int offset, int length) {
     if (Signal.of(from, offset, length) instanceof Signal.Resend(long ticket)) {
       BlockedClient client = request.client().blocked();
       client.ticket(ticket == 0 ? client.ticket() : ticket);
@@ -145,7 +229,11 @@ final class BlockedPart implements GroupWait.Owner {
 
   @Override
   public void failed(Failure failure) {
-    byte[] line = failure.reply();
-    owner.onReply(null, line, 0, line.length);
+    if (permission.isAway()) {
+      owner.fail(failure); // A retry could pop a second element.
+    } else {
+      byte[] line = failure.reply();
+      owner.onReply(null, line, 0, line.length);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.StoredPop;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -35,12 +36,16 @@ public final class BlockingCommands {
   /** A timer cannot be cancelled: for so long at most it keeps a command that has its reply. */
   private static final long TIMER_MILLIS = 5_000;
 
+  private static final byte[] NO_POP = {};
+
   private final RouterLoop loop;
   private final Routing routing;
   private final Randomness randomness;
   final CommandSpec await;
   final CommandSpec awaitGroup;
   final CommandSpec xread;
+  final CommandSpec claimPop;
+  final CommandSpec revokePop;
   private final CompoundCommand compound;
   private final LateCommands late;
   private final PutBacks putBacks;
@@ -72,6 +77,8 @@ public final class BlockingCommands {
     this.await = table.internal("await");
     this.awaitGroup = table.internal("await_group");
     this.xread = table.find("xread");
+    this.claimPop = table.internal("claim_pop");
+    this.revokePop = table.internal("revoke_pop");
     this.late = new LateCommands(table, loop, randomness);
     this.putBacks = new PutBacks(table, loop);
     this.startQueue = new StartQueue(loop);
@@ -206,6 +213,11 @@ public final class BlockingCommands {
         loop, late, randomness.nextLong(), resp3, effect, putBacks.track(form), owner);
   }
 
+  /** Returns a new {@link StoredPop#token}. */
+  long newToken() {
+    return randomness.nextLong() | 1;
+  }
+
   /** Whether this is a wait for the client's turn, after which the router takes what is there. */
   boolean awaitsTurn(CommandSpec spec) {
     return spec.equals(await) || spec.equals(awaitGroup);
@@ -213,19 +225,26 @@ public final class BlockingCommands {
 
   /** Sends a command whose keys are in one group, wrapped so that the group can store it. */
   void send(Request request, GroupWait wait) {
+    send(request, wait, null);
+  }
+
+  /** The same for an {@code await}, with which the group stores {@code pop} unless that is null. */
+  void send(Request request, GroupWait wait, @Nullable StoredPop pop) {
+    byte[] stored = pop == null ? NO_POP : pop.encode();
     Args command = request.args();
     int flags = request.client().state().resp3 ? CommandCodec.RESP3 : 0;
     ByteWriter bytes = new ByteWriter(CommandCodec.sizeBound(command) + 64);
     bytes.extend(CommandCodec.sizeBound(command));
     int end = CommandCodec.write(bytes.array(), 0, request.spec().id(), flags, command);
     bytes.truncate(end);
-    int idAt = bytes.extend(CompoundCommand.BLOCK_ID_REVISED);
+    int idAt = bytes.extend(CompoundCommand.BLOCK_ID_REVISED + stored.length);
     ByteBuffer.wrap(bytes.array())
         .position(idAt)
         .putLong(wait.id())
         .putLong(late.self())
         .putLong(request.client().blocked().ticket())
-        .put((byte) 0);
+        .put((byte) 0)
+        .put(stored);
     CommandCodec.readArgs(bytes.array(), 0, end, args);
     int[] found = new int[2 * args.count()];
     int count = 0;
@@ -234,7 +253,7 @@ public final class BlockingCommands {
       found[2 * count + 1] = args.length(keys.index());
     }
     int[] ends = {end};
-    CompoundCommand.write(bytes, idAt, idLength(), found, count, ends, 1, args);
+    CompoundCommand.write(bytes, idAt, idLength() + stored.length, found, count, ends, 1, args);
     routing.runInstead(request.part(compound.block(), args, wait));
   }
 

@@ -54,6 +54,9 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     /** See {@link Effect#TURN}. */
     default void turn(byte[] from, int offset, int length) {}
 
+    /** Receives {@link Signal.PushProposed} or {@link Signal.TokenReturned}. */
+    default void notified(Signal signal) {}
+
     /** Receives the command's reply, or {@link Signal.Resend} if it must be sent again. */
     void finished(byte[] from, int offset, int length);
 
@@ -92,7 +95,9 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   private final long id;
   private final boolean resp3;
   private final Effect effect;
-  private final PutBacks.@Nullable Pop pop;
+
+  /** Null unless the group may pop for this wait. */
+  private PutBacks.@Nullable Pop pop;
 
   /** Null once the wait is abandoned. */
   private @Nullable Owner owner;
@@ -131,6 +136,18 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   PutBacks.@Nullable Pop pop() {
     return pop;
+  }
+
+  /** Says whether the group may execute the pop that is stored with this wait; null if not. */
+  void mayPop(PutBacks.@Nullable Pop attempt) {
+    if (isOpen()) {
+      pop = attempt;
+    }
+  }
+
+  /** The group at which the command waits; 0 until that group has confirmed it. */
+  int group() {
+    return group;
   }
 
   /** Whether its owner still awaits a result. */
@@ -240,8 +257,14 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   @Override
   public boolean onLate(byte[] from, int offset, int length) {
-    boolean mustResend = Signal.of(from, offset, length) instanceof Signal.Resend;
-    if (mustResend && unblockInFlight) {
+    Signal signal = Signal.of(from, offset, length);
+    if (signal instanceof Signal.PushProposed || signal instanceof Signal.TokenReturned) {
+      if (owner != null) {
+        owner.notified(signal);
+      }
+      return false;
+    }
+    if (signal instanceof Signal.Resend && unblockInFlight) {
       return false; // the reply to the cancellation may bring an element
     }
     if (effect == Effect.TURN && ReplyScan.isString(from, offset)) {

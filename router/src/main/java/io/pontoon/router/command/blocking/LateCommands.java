@@ -203,6 +203,13 @@ public final class LateCommands implements LateReplies {
     return link != null && add(link, waitOn, true, ids(id), sink);
   }
 
+  /** Sends a write about a waiting command to its group. False when it cannot be sent now. */
+  boolean write(int group, CommandSpec spec, Args what, ReplySink sink) {
+    GroupLink link = loop.clusterClient().link(group);
+    loop.wake();
+    return link != null && add(link, spec, true, what, sink);
+  }
+
   private Args ids(long... ids) {
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * ids.length);
     args.reset(bytes.array());

@@ -23,7 +23,8 @@
  *
  * <p>With keys in several groups the client has a {@code BlockedPart} queued in each. The group
  * that receives an element notifies the first client in its queue, which then pops it ({@code
- * BlockedCommand.Phase}).
+ * BlockedCommand.Phase}). While rounds are slow a group can execute that pop itself, which saves
+ * round trips; {@code PopPermission} ensures that only one group or the router pops.
  *
  * <h2>Bursts and half-closed connections</h2>
  *

@@ -67,6 +67,7 @@ final class CountedWorkTest {
           internal(
               "it keeps bookkeeping, in time that is linear in its arguments or in a bounded table",
               "watch unwatch await await_group unblock late wait_on conditions open_session outcome"
+                  + " claim_pop revoke_pop"
                   + " outcome_of_part keep_replies drop_upload flush_scripts keyspace key_sizes"
                   + " private_sizes settings_revision debug_object notify subscribe count_channels"
                   + " count_subscribers read_mailbox trim_mailbox close_mailbox follow_keys"

@@ -11,7 +11,7 @@ unset CDPATH
 
 # These are the anchors of the page's headings.
 sections=(applications three-zones single-commands search continuous-backup the-mirror tiering
-  tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover network-faults a-thousand-nodes
+  tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover network-faults
   import)
 
 measure_section() {
@@ -48,7 +48,6 @@ measure_section() {
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
     network-faults) measure ops/bench/run network ;;
-    a-thousand-nodes) measure ops/pontoon simulate --scale 30,100,1000 ;;
     import) measure ops/bench/run import --keys 1000000 ;;
   esac
 }

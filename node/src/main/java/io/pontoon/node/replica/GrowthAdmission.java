@@ -31,7 +31,7 @@ final class GrowthAdmission {
   private final Replica replica;
   private final ReplicaHost host;
   private final BatchCheck batchCheck = new BatchCheck(CommandTable.standard());
-  private final LongSupplier wholeRoom = () -> room().whole();
+  private final LongSupplier wholeRoom = this::wholeRoom;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
   // These describe the next entry.
@@ -69,6 +69,10 @@ final class GrowthAdmission {
 
   private GrowthRoom room() {
     return host.logSpace().room(replica);
+  }
+
+  private long wholeRoom() {
+    return room().whole();
   }
 
   /** Takes the room for a batch of the next entry; false if the batch must wait for a claim. */

@@ -25,7 +25,6 @@ final class GrowthRoomTest extends TierScenario {
   private static final int GROUPS = 12;
   private static final int MEMBERS = 1_000;
   private static final String OOM = "-(EXECABORT .*)?OOM .*";
-  private static final String PADDING = "redis.call('setrange',KEYS[1],%d,'x') return 1";
 
   /** Starts nodes without tiering, of which these have a room of 64 MiB. */
   private void startWithSmallMachines(int groups, int... nodes) {
@@ -206,7 +205,8 @@ final class GrowthRoomTest extends TierScenario {
     int group = IntStream.of(led).filter(each -> leader(each) != small).findFirst().orElseThrow();
 
     assertMatches(OOM, call("SETRANGE " + key(group) + " 70000000 x"));
-    assertMatches(OOM, call(eval(PADDING.formatted(70_000_000), "1 " + key(group))));
+    String padding = "redis.call('setrange',KEYS[1],70000000,'x') return 1";
+    assertMatches(OOM, call(eval(padding, "1 " + key(group))));
     check("SETRANGE " + key(group) + " 7000000 x", ":7000001");
   }
 

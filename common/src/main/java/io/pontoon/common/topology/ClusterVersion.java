@@ -278,6 +278,12 @@ public final class ClusterVersion {
   /** From here on a pop over several groups is stored with its waits, for a group to execute. */
   public static final int STORED_POPS = 11;
 
+  /** From here on one part of a transaction may check the watches of several clients. */
+  public static final int SHARED_WATCHES = 11;
+
+  /** From here on a watch moves with the slots of its keys, and EXEC checks each watched key. */
+  public static final int MOVING_WATCHES = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -89,6 +89,11 @@ public final class GroupSettings {
     return entryVersion >= ClusterVersion.CONSTANT_CHARGES;
   }
 
+  /** See {@link ClusterVersion#MOVING_WATCHES}. */
+  public boolean movesWatches() {
+    return entryVersion >= ClusterVersion.MOVING_WATCHES;
+  }
+
   public void entryVersion(int version) {
     entryVersion = version;
     knowsRedisVersion = true;

@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -159,6 +161,29 @@ public final class Watches {
     for (ByteBuffer key : all()) {
       if (leaving.test(key.array())) {
         changed(key.array(), 0, key.limit());
+      }
+    }
+  }
+
+  /** Takes keys out of their watches, which keep their other keys, and reports each pair. */
+  public void remove(Predicate<byte[]> which, BiConsumer<Long, byte[]> removed) {
+    Set<ByteBuffer> names = new LinkedHashSet<>();
+    Set<Watch> affected = new LinkedHashSet<>();
+    for (ByteBuffer key : all()) {
+      if (which.test(key.array())) {
+        names.add(key);
+        for (Watch watch : byKey.remove(key)) {
+          affected.add(watch);
+          keys--;
+          bytes -= key.limit() + KEY_OVERHEAD;
+          removed.accept(watch.id, key.array());
+        }
+      }
+    }
+    for (Watch watch : affected) {
+      watch.keys.removeIf(names::contains);
+      if (watch.keys.isEmpty()) {
+        watches.remove(watch.id);
       }
     }
   }

@@ -21,6 +21,7 @@ public sealed interface SlotChange {
    * @param stamp the source's time: what had expired there must not come back to life here
    * @param mailboxes in the last piece see {@code Mailboxes.handOver}; in others empty, or one of
    *     {@code Mailboxes.subscriptionPieces}
+   * @param watches in the last piece see {@link MovingWatches}; in others empty
    */
   record Piece(
       int slot,
@@ -31,6 +32,7 @@ public sealed interface SlotChange {
       boolean last,
       long stamp,
       byte[] mailboxes,
+      byte[] watches,
       byte[] keys)
       implements SlotChange {
     /** One with keys alone. */
@@ -43,7 +45,7 @@ public sealed interface SlotChange {
         boolean last,
         long stamp,
         byte[] keys) {
-      this(slot, from, move, attempt, number, last, stamp, new byte[0], keys);
+      this(slot, from, move, attempt, number, last, stamp, new byte[0], new byte[0], keys);
     }
   }
 
@@ -67,6 +69,7 @@ public sealed interface SlotChange {
   byte CLEAR = 4;
   byte PIECE_WITH_MAILBOXES = 5;
   byte CONFIRM = 6;
+  byte PIECE_WITH_WATCHES = 7;
 
   /** As bytes. */
   default byte[] encode() {
@@ -80,16 +83,20 @@ public sealed interface SlotChange {
   }
 
   private static byte[] encode(Piece p) {
-    int more = p.mailboxes.length == 0 ? 0 : 4 + p.mailboxes.length;
+    int watches = p.watches.length == 0 ? 0 : 4 + p.watches.length;
+    int more = p.mailboxes.length + watches == 0 ? 0 : 4 + p.mailboxes.length + watches;
     ByteBuffer out =
         begin(
-            more == 0 ? PIECE : PIECE_WITH_MAILBOXES,
+            watches > 0 ? PIECE_WITH_WATCHES : more > 0 ? PIECE_WITH_MAILBOXES : PIECE,
             p.slot,
             4 + 8 + 8 + 4 + 1 + 8 + more + p.keys.length);
     out.putInt(p.from).putLong(p.move).putLong(p.attempt).putInt(p.number);
     out.put((byte) (p.last ? 1 : 0)).putLong(p.stamp);
     if (more > 0) {
       out.putInt(p.mailboxes.length).put(p.mailboxes);
+    }
+    if (watches > 0) {
+      out.putInt(p.watches.length).put(p.watches);
     }
     return out.put(p.keys).array();
   }
@@ -112,7 +119,7 @@ public sealed interface SlotChange {
       return switch (kind) {
         case FREEZE -> new Freeze(slot, in.getInt(), in.getLong());
         case GONE -> new Gone(slot, in.getLong(), in.getLong());
-        case PIECE, PIECE_WITH_MAILBOXES ->
+        case PIECE, PIECE_WITH_MAILBOXES, PIECE_WITH_WATCHES ->
             new Piece(
                 slot,
                 in.getInt(),
@@ -122,6 +129,7 @@ public sealed interface SlotChange {
                 in.get() != 0,
                 in.getLong(),
                 kind == PIECE ? new byte[0] : sized(in),
+                kind == PIECE_WITH_WATCHES ? sized(in) : new byte[0],
                 rest(in));
         case CONFIRM -> new Confirm(rest(in));
         case CLEAR -> new Clear(slot, rest(in));

@@ -231,8 +231,19 @@ public final class SlotCopy implements KeyChangeListener {
               ? slots.mailboxes().handOver(move.slot(), !sendsSubscriptions)
               : subscriptions.remove();
     }
+    byte[] watches =
+        last ? slots.movingWatches().handOver(move.slot(), move.id()) : MovingWatches.NONE;
     return new SlotChange.Piece(
-        move.slot(), move.from(), move.id(), attempt, number, last, stamp, mailboxes, keys.take());
+        move.slot(),
+        move.from(),
+        move.id(),
+        attempt,
+        number,
+        last,
+        stamp,
+        mailboxes,
+        watches,
+        keys.take());
   }
 
   /** The first pass comes before all changed entries, so that it ends however fast they change. */

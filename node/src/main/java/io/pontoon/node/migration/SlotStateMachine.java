@@ -39,6 +39,7 @@ public final class SlotStateMachine {
   private final GroupRules rules;
   private final boolean slotsAtFirst;
   private final Mailboxes mailboxes = new Mailboxes();
+  private final MovingWatches movingWatches = new MovingWatches();
   private final KeyCursor keys = new KeyCursor();
   private final SlotTraffic traffic = new SlotTraffic();
   private KeyChangeListener watch;
@@ -69,6 +70,10 @@ public final class SlotStateMachine {
   /** Who listens to the slots' keys and channels; that moves with them. */
   public Mailboxes mailboxes() {
     return mailboxes;
+  }
+
+  public MovingWatches movingWatches() {
+    return movingWatches;
   }
 
   /** How much work the slots make. */
@@ -213,6 +218,7 @@ public final class SlotStateMachine {
         if (table.gone(g.slot(), g.move(), g.epoch())) {
           empty(g.slot());
           mailboxes.slotGone(g.slot());
+          movingWatches.gone(g.slot());
         }
       }
       case SlotChange.Piece p -> {
@@ -291,7 +297,8 @@ public final class SlotStateMachine {
     } else {
       new Mailboxes().takeSubscriptions(piece.slot(), piece.mailboxes());
     }
-    return SlotKeyCodec.read(piece.keys(), piece.slot(), rules, null);
+    return MovingWatches.of(piece).stream().allMatch(each -> rules.slot(each.key()) == piece.slot())
+        && SlotKeyCodec.read(piece.keys(), piece.slot(), rules, null);
   }
 
   /** The next bit of what is left over of a slot; null when there is none. */

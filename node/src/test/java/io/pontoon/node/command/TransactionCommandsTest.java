@@ -15,7 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,7 @@ class TransactionCommandsTest {
   private static final CommandSpec WATCH = TABLE.internal("watch");
 
   private final Store store = new Store();
+  private final Map<Long, List<String>> watched = new HashMap<>();
 
   @AfterEach
   void close() {
@@ -40,6 +44,7 @@ class TransactionCommandsTest {
   }
 
   private void watch(long watch, String before, String... keys) {
+    watched.computeIfAbsent(watch, _ -> new ArrayList<>()).addAll(List.of(keys));
     List<byte[]> args = new ArrayList<>(List.of(id(watch), bytes(before)));
     Arrays.stream(keys).map(TransactionCommandsTest::bytes).forEach(args::add);
     store.runUnchecked(WATCH, args.toArray(byte[][]::new));
@@ -60,14 +65,20 @@ class TransactionCommandsTest {
 
   /** {@code watch} 0: none. */
   private String exec(long watch, String... lines) {
-    return exec(store, watch, lines);
+    List<String> keys = new ArrayList<>(Collections.nCopies(lines.length, "k"));
+    keys.addAll(watched.getOrDefault(watch, List.of()));
+    return exec(store, watch, keys, lines);
   }
 
   static String exec(Store store, long watch, String... lines) {
+    return exec(store, watch, List.of("k"), lines);
+  }
+
+  private static String exec(Store store, long watch, List<String> keys, String... lines) {
     List<byte[]> args = new ArrayList<>();
     args.add(watch == 0 ? new byte[0] : id(watch));
-    args.add(bytes("1"));
-    args.add(bytes("k"));
+    args.add(bytes(Integer.toString(keys.size())));
+    keys.forEach(key -> args.add(bytes(key)));
     Arrays.stream(lines).map(TransactionCommandsTest::encoded).forEach(args::add);
     byte[] reply = store.runUnchecked(COMPOUND.transaction(true), args.toArray(byte[][]::new));
     return new String(reply, StandardCharsets.ISO_8859_1).replace("\r\n", " ").strip();

@@ -27,6 +27,7 @@ class SlotBytesTest {
           new SlotChange.Gone(16_383, 7, 8),
           new SlotChange.Piece(0, 1, 2, 3L << 40, 4, true, -5, keys()),
           new SlotChange.Piece(SLOT, 1, 2, 3, 0, false, 5, new byte[0]),
+          new SlotChange.Piece(SLOT, 1, 2, 3, 1, true, 5, new byte[0], KEY, keys()),
           new SlotChange.Clear(SLOT, keys()));
 
   /** Records of each kind: a value in two parts, one with an expiry, one that has gone. */

@@ -20,8 +20,11 @@ public final class Part {
   /** All keys of the commands in this group. */
   final TreeSet<ByteBuffer> keys = new TreeSet<>();
 
-  /** Keys that the client watches in this group. */
+  /** Keys that clients watch in this group. */
   public final List<byte[]> watched = new ArrayList<>();
+
+  /** The ID of the watch of each of those keys. */
+  public final List<Long> watches = new ArrayList<>();
 
   /** The replies to its commands, in an array; empty until the group has answered. */
   public byte[] replies = NO_REPLIES;

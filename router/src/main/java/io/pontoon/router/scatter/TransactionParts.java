@@ -103,7 +103,9 @@ public final class TransactionParts {
     }
     for (int i = 2 + keysOfCommands; i < first; i++) {
       int slot = table.rules().slot(args.array(), args.offset(i), args.length(i));
-      part(table.groupOf(slot)).watched.add(args.bytes(i));
+      Part part = part(table.groupOf(slot));
+      part.watched.add(args.bytes(i));
+      part.watches.add(ByteBuffer.wrap(args.array()).getLong(args.offset(0)));
       allKeys.putIfAbsent(ByteBuffer.wrap(args.bytes(i)), false);
     }
   }

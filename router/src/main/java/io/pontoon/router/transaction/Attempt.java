@@ -8,6 +8,7 @@ import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -178,6 +179,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   public final void onVeto(int group, Veto veto) {
     switch (veto) {
       case Veto.Refused(Refusal why) -> refused(group, why);
+      case Veto.WatchesFailed(List<Long> watches) -> changed(group, watches);
       case Veto.Stale(int index) -> stale(group, index);
       case Veto.Rejected(Failure failure) -> failed(failure);
       case Veto.Failed(Failure failure) -> failed(failure);
@@ -194,13 +196,21 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
       }
       case MOVED -> moved(group);
       case ENDED -> retry(0, late("BUSY the transaction kept being aborted by", group));
-      case CHANGED ->
-          giveUp(
-              () -> {
-                first.conditionFailed();
-                batch.release();
-              });
+      case CHANGED -> changed(group, List.of());
     }
+  }
+
+  /**
+   * Called when a condition of the group's part does not hold.
+   *
+   * @param watches the failed ones, if the part has several
+   */
+  protected void changed(int group, List<Long> watches) {
+    giveUp(
+        () -> {
+          first.conditionFailed();
+          batch.release();
+        });
   }
 
   @Override

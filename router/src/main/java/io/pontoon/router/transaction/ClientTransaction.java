@@ -2,12 +2,14 @@ package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.SlowCall;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
@@ -19,8 +21,10 @@ import io.pontoon.router.transaction.TransactionCoordinator.Command;
 import io.pontoon.router.transaction.transfer.TransferChooser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -49,6 +53,14 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   /** Whether it may be part of a larger one: nothing must be known before it is carried out. */
   private final boolean joins;
+
+  /**
+   * Whether it changes only the keys that {@link #keys} marks. Only such transactions may precede
+   * one with a watch in a batch.
+   */
+  private final boolean isExact;
+
+  private final Set<ByteBuffer> watched = new HashSet<>(0);
 
   /** Its parts from when it arrived, for an attempt that begins at once; else null. */
   private TransactionParts firstParts;
@@ -79,11 +91,18 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
     this.transfers = new TransferChooser(context.rows, spec, command, session.resp3());
     this.firstParts = newParts();
     this.keys = firstParts.keys();
+    firstParts
+        .parts()
+        .forEach(part -> part.watched.forEach(key -> watched.add(ByteBuffer.wrap(key))));
+    this.isExact =
+        commands.stream().allMatch(each -> KeyReach.STANDARD.isExact(each.spec(), each.args()))
+            && firstParts.parts().stream().noneMatch(part -> part.commands.changesReadKeys());
     this.joins =
         numbered == null // its reply is kept, and its client's session could refuse it
             && !firstParts.carriesData()
             && !firstParts.needsAllKeys()
-            && watch() == 0
+            && (watch() == 0
+                || (isExact && context.routes().map().version() >= ClusterVersion.SHARED_WATCHES))
             && !TransactionParts.canBeVetoed(spec);
   }
 
@@ -177,8 +196,14 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   public boolean mayJoin(ClientTransaction first) {
     return joins
         && first.joins
+        && isExact == first.isExact
         && flags() == first.flags()
         && session.resp3() == first.session.resp3();
+  }
+
+  @Override
+  public boolean watches(ByteBuffer key) {
+    return watched.contains(key);
   }
 
   boolean isExec() {

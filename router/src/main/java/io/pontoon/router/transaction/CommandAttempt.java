@@ -165,7 +165,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
       part.commands.addFlags(CommandCodec.ALLOW_FULL_DISK);
     }
     return new PartRequest(
-        flags, part.commands, List.of(), first.watch(), part.watched, first.session.resp3());
+        flags, part.commands, List.of(), part.watches, part.watched, first.session.resp3());
   }
 
   @Override
@@ -366,6 +366,23 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
     long pause = history.contended ? PrepareRound.PAUSE_NANOS : 0;
     history.contended = true;
     retry(pause, late("BUSY transactions hold keys of", group));
+  }
+
+  /** The transactions whose watches hold are attempted again without the others. */
+  @Override
+  protected void changed(int group, List<Long> watches) {
+    if (batch.members().size() == 1) {
+      super.changed(group, watches);
+      return;
+    }
+    Set<Long> failed = Set.copyOf(watches.isEmpty() ? parts.part(group).watches : watches);
+    giveUp(
+        () -> {
+          batch
+              .remove(each -> failed.contains(each.watch()))
+              .forEach(each -> each.conditionFailed());
+          batch.retry(0, late("BUSY watches of other clients kept failing in", group));
+        });
   }
 
   @Override

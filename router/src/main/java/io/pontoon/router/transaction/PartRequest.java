@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param flags of {@code PartHeader}, except WAITS and EXCLUSIVE, which the round sets
  * @param locks keys to lock besides those of the commands
- * @param watch the id of the client's watch; not sent without {@code watched}
- * @param watched the keys that the client watches in this group
+ * @param watches the ID of the watch of each key of {@code watched}
+ * @param watched the keys that clients watch in this group
  * @param resp3 whether the commands reply in RESP3
  */
 @NullMarked
@@ -18,6 +18,6 @@ public record PartRequest(
     int flags,
     CommandList commands,
     List<byte[]> locks,
-    long watch,
+    List<Long> watches,
     List<byte[]> watched,
     boolean resp3) {}

@@ -373,9 +373,7 @@ public final class PrepareRound {
       flags |= PartHeader.EXCLUSIVE;
     }
     long index = Objects.requireNonNull(known.get(group));
-    long watch = part.watched().isEmpty() ? 0 : part.watch();
-    return new PartHeader(
-        flags, endings.self(), number, index, watch, part.watched().size(), groups());
+    return new PartHeader(flags, endings.self(), number, index, part.watches(), groups());
   }
 
   private void granted(int group, byte[] replies, boolean wasHeld) {

@@ -4,6 +4,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,13 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
   /** Attempts again after a pause. Members whose deadline has passed by then get {@code late}. */
   public void retry(long nanos, Failure late) {
     driver.loop.later(nanos, () -> beginInTime(late));
+  }
+
+  /** Removes and returns some members. The batch keeps its claim on their keys. */
+  List<T> remove(Predicate<T> which) {
+    List<T> removed = members.stream().filter(which).toList();
+    members = members.stream().filter(which.negate()).toList();
+    return removed;
   }
 
   /** Counts the members' deadlines from now. */

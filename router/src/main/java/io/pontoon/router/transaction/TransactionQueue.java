@@ -35,6 +35,14 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
 
     /** Whether it may leave with this one, which stands before it. */
     boolean mayJoin(T first);
+
+    /**
+     * Whether it watches the key. Groups check all watches of a batch before its first command, so
+     * no earlier member may change that key.
+     */
+    default boolean watches(ByteBuffer key) {
+      return false;
+    }
   }
 
   /** Transactions that leave as one, in this order. */
@@ -159,7 +167,9 @@ final class TransactionQueue<T extends TransactionQueue.Member<T>> {
       if (!conflicts(claim, key.getValue())) {
         continue;
       }
-      if (claim.batches > 1 || joint != null && joint != claim.batch) {
+      if (claim.batches > 1
+          || (joint != null && joint != claim.batch)
+          || (claim.changes && member.watches(key.getKey()))) {
         return null;
       }
       joint = claim.batch;

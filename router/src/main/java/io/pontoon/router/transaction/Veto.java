@@ -4,6 +4,7 @@ import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ public sealed interface Veto {
    * identifies the command; see {@code Conditions}.
    */
   record Stale(int index) implements Veto {}
+
+  /** These of the part's several watches have failed. */
+  record WatchesFailed(List<Long> watches) implements Veto {}
 
   /** The group has replied with an error. */
   record Rejected(Failure failure) implements Veto {}
@@ -42,8 +46,12 @@ public sealed interface Veto {
    * returned the replies to the commands.
    */
   static @Nullable Veto in(byte[] from, int offset, int length) {
-    if (Signal.of(from, offset, length) instanceof Refusal refusal) {
+    Signal signal = Signal.of(from, offset, length);
+    if (signal instanceof Refusal refusal) {
       return new Refused(refusal);
+    }
+    if (signal instanceof Signal.WatchesFailed(List<Long> watches)) {
+      return new WatchesFailed(watches);
     }
     if (ReplyScan.isError(from, offset)) {
       return new Rejected(Failure.ofReply(from, offset));

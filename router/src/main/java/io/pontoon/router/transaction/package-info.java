@@ -4,7 +4,8 @@
  * of a client's commands.
  *
  * <p>Transactions of one router loop that wait for the same key are sent as one, so a hot key is
- * locked once for many clients. Conditional transactions travel alone.
+ * locked once for many clients. If some of their watches have failed, the others are sent again.
+ * Other conditional transactions travel alone.
  *
  * <p>{@code FLUSHALL}, {@code FLUSHDB} and {@code SWAPDB} lock all keys and execute only at the
  * commit. With everything locked they cannot fail, and undoing them would be expensive.

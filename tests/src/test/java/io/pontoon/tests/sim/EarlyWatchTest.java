@@ -55,6 +55,15 @@ final class EarlyWatchTest extends DistantScenario {
   }
 
   @Test
+  void aLaterWatchDoesNotReviveAFailedOne() {
+    startBesideLeader();
+    watchEarly();
+    finish(change());
+    finish(send("WATCH " + last));
+    assertFalse(executes(), "EXEC has missed a change");
+  }
+
+  @Test
   void aReadShowsAChangeThatPrecedesTheWatchInTheLog() {
     startBesideLeader();
     change();

@@ -52,8 +52,8 @@ final class CommandVariants {
           Variant.of(
                   "EXEC returns nil although no watched key has changed",
                   INTERNAL + "TransactionCommands.java",
-                  "return x.watches.end(watch);",
-                  "return x.watches.end(watch) && watch % 2 == 0;",
+                  "return x.watches.end(watch) && isWhole;",
+                  "return x.watches.end(watch) && isWhole && watch % 2 == 0;",
                   60,
                   NO_ORDER)
               .under("none", 5),

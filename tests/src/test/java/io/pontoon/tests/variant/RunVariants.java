@@ -128,6 +128,22 @@ final class RunVariants {
                   "EXEC has missed a change")
               .under("EarlyWatchTest#aLostWatchIsNotTakenUpLater", 0),
           Variant.of(
+                  "a watch shares a round with an earlier write of its key",
+                  ROUTER + "transaction/ClientTransaction.java",
+                  "return watched.contains(key);",
+                  "return false;",
+                  1,
+                  "expected: <.20.>")
+              .under("SharedWatchesTest#aWatchSeesTheWriteOfAnEarlierTransaction", 0),
+          Variant.of(
+                  "EXEC accepts a watch that has lost a key in another group",
+                  NODE + "command/internal/TransactionCommands.java",
+                  "!x.settings().movesWatches()\n",
+                  "x.args != null\n",
+                  1,
+                  "EXEC has missed a change")
+              .under("EarlyWatchTest#aLaterWatchDoesNotReviveAFailedOne", 0),
+          Variant.of(
                   "a watch is confirmed behind an entry that wakes a pop",
                   NODE + "replica/machine/RunState.java",
                   "!isAwaited(args)",

@@ -94,8 +94,8 @@ final class TransactionVariants {
           Variant.of(
                   "a part is granted though a watched key has changed",
                   NODE + "command/internal/PreparedTransactions.java",
-                  "if (header.watch() != 0) {",
-                  "if (header.watch() == -1) {",
+                  "if (watches.isEmpty()) {",
+                  "if (watches != null) {",
                   30,
                   TORN)
               .under("none", 3),

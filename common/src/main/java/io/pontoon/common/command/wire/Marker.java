@@ -3,7 +3,9 @@ package io.pontoon.common.command.wire;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +27,7 @@ enum Marker {
   REFUSAL(8, 1, in -> constant(Refusal.values(), in.get())),
   SCRIPT_REFUSAL(16, 1, in -> constant(ScriptRefusal.values(), in.get())),
   PUBLISHES(17, 4, in -> new Signal.Publishes(in.getInt())),
+  WATCHES_FAILED(18, 0, Marker::readWatchesFailed),
   NOT_TRIED(24, 0, _ -> new Signal.NotTried()),
   CHANGED(25, 0, _ -> new Signal.Changed()),
   LINKS(26, 0, in -> new Signal.NeedsOtherKeys(take(in, in.remaining()))),
@@ -100,6 +103,14 @@ enum Marker {
     return length < 0 || length > in.remaining()
         ? null
         : new Signal.Blocked(timeoutMillis, take(in, length), take(in, in.remaining()));
+  }
+
+  private static Signal readWatchesFailed(ByteBuffer in) {
+    List<Long> watches = new ArrayList<>();
+    while (in.remaining() >= Long.BYTES) {
+      watches.add(in.getLong());
+    }
+    return new Signal.WatchesFailed(watches);
   }
 
   private static Signal readInPieces(ByteBuffer in) {

@@ -2,6 +2,8 @@ package io.pontoon.common.command.wire;
 
 import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -12,12 +14,11 @@ import java.util.List;
  * @param loop the router loop that leads the transaction
  * @param number of the attempt at that loop; each has its own
  * @param known an index of the group's log that the router knew when the attempt began
- * @param watch the id of what the client watches in this group; 0 for nothing
- * @param watched how many keys that are, the last ones of the part
+ * @param watches the ID of the watch of each watched key. Those keys are the last ones of the part
  * @param groups all groups that have a part
  */
 public record PartHeader(
-    int flags, long loop, long number, long known, long watch, int watched, List<Integer> groups) {
+    int flags, long loop, long number, long known, List<Long> watches, List<Integer> groups) {
   /** It may wait for its keys; others are refused then. */
   public static final int WAITS = 1;
 
@@ -54,7 +55,25 @@ public record PartHeader(
   private static final int FIXED = 1 + 4 * Long.BYTES + Integer.BYTES;
 
   public PartHeader {
+    watches = List.copyOf(watches);
     groups = List.copyOf(groups);
+  }
+
+  /** The header of a part whose last {@code watched} keys have one watch; 0 for none. */
+  public PartHeader(
+      int flags,
+      long loop,
+      long number,
+      long known,
+      long watch,
+      int watched,
+      List<Integer> groups) {
+    this(flags, loop, number, known, Collections.nCopies(watch == 0 ? 0 : watched, watch), groups);
+  }
+
+  /** Whether the watched keys belong to several watches; see {@code SHARED_WATCHES}. */
+  public boolean hasSeveralWatches() {
+    return watches.stream().anyMatch(each -> !each.equals(watches.getFirst()));
   }
 
   public boolean has(int flag) {
@@ -66,10 +85,17 @@ public record PartHeader(
     return (args.array()[args.offset(0)] & flag) != 0;
   }
 
+  /** Several watches are listed after their negated count; a single one precedes its count. */
   public byte[] encode() {
-    ByteBuffer to = ByteBuffer.allocate(FIXED + Integer.BYTES * groups.size());
+    int listed = hasSeveralWatches() ? watches.size() : 0;
+    ByteBuffer to =
+        ByteBuffer.allocate(FIXED + Long.BYTES * listed + Integer.BYTES * groups.size());
     to.put((byte) flags).putLong(loop).putLong(number).putLong(known);
-    to.putLong(watch).putInt(watched);
+    if (listed > 0) {
+      watches.forEach(to.putLong(0).putInt(-listed)::putLong);
+    } else {
+      to.putLong(watches.isEmpty() ? 0 : watches.getFirst()).putInt(watches.size());
+    }
     groups.forEach(to::putInt);
     return to.array();
   }
@@ -88,10 +114,18 @@ public record PartHeader(
     long known = from.getLong();
     long watch = from.getLong();
     int watched = from.getInt();
+    // The counts are limited so that a damaged header cannot make apply fail.
+    List<Long> watches = new ArrayList<>();
+    for (int i = 0; i > watched && from.remaining() > Long.BYTES; i--) {
+      watches.add(from.getLong());
+    }
+    if (watch != 0 && watched > 0) {
+      watches = Collections.nCopies(Math.min(watched, args.count()), watch);
+    }
     Integer[] groups = new Integer[from.remaining() / Integer.BYTES];
     for (int i = 0; i < groups.length; i++) {
       groups[i] = from.getInt();
     }
-    return new PartHeader(flags, loop, number, known, watch, watched, List.of(groups));
+    return new PartHeader(flags, loop, number, known, watches, List.of(groups));
   }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.common.command.wire;
 
+import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ public sealed interface Signal
         Signal.TokenReturned,
         Signal.InPieces,
         Signal.Changed,
+        Signal.WatchesFailed,
         Signal.Publishes {
   /**
    * Decodes a group's reply. Returns null for a plain reply or error, and allocates nothing then.
@@ -248,6 +251,19 @@ public sealed interface Signal
     @Override
     public byte[] reply() {
       return Marker.CHANGED.begin(0).array();
+    }
+  }
+
+  /**
+   * Replaces {@link Refusal#CHANGED} for a part with several watches, and lists the IDs of those
+   * that have failed.
+   */
+  record WatchesFailed(List<Long> watches) implements Signal {
+    @Override
+    public byte[] reply() {
+      ByteBuffer to = Marker.WATCHES_FAILED.begin(Long.BYTES * watches.size());
+      watches.forEach(to::putLong);
+      return to.array();
     }
   }
 

@@ -48,6 +48,7 @@ class SignalTest {
           marker("10 04", ScriptRefusal.DENIED),
           marker("10 05", ScriptRefusal.TOO_LONG),
           marker("11 00000020", new Signal.Publishes(32)),
+          marker("12 0000000000000003 0000000000000001", new Signal.WatchesFailed(List.of(3L, 1L))),
           marker("18", new Signal.NotTried()),
           marker("19", new Signal.Changed()),
           marker("1a 6162", new Signal.NeedsOtherKeys(ascii("ab"))),

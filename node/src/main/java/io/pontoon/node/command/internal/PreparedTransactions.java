@@ -23,6 +23,9 @@ import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions.Id;
 import io.pontoon.node.transaction.Transactions.Part;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * This group's parts of transactions whose keys are in several groups. A part that is prepared has
@@ -89,8 +92,8 @@ public final class PreparedTransactions {
       x.reply.raw(Refusal.ENDED.reply());
     } else if (held == null && !x.transactions.hasRoom()) {
       x.reply.error(TOO_MANY);
-    } else if (held == null && !isUnchanged(x, header)) {
-      x.reply.raw(Refusal.CHANGED.reply());
+    } else if (held == null && refuseIfChanged(x, header)) {
+      return;
     } else if (compound.isInPlace(x.spec(), x.args)) {
       runInPlace(x, header, id, held);
     } else if (compound.isPlanned(x.args)) {
@@ -163,17 +166,40 @@ public final class PreparedTransactions {
     }
   }
 
-  /** Whether the conditions hold that the part names. */
-  private boolean isUnchanged(Execution x, PartHeader header) {
-    if (header.watch() != 0) {
-      TransactionCommands.removeExpired(x, header.watch());
-      int end = compound.firstCommand(x.args);
-      for (int i = Math.max(2, end - header.watched()); i < end; i++) {
-        if (!x.watches.isWatched(header.watch(), x.args.bytes(i))) {
-          return false;
-        }
+  /** Refuses the part if one of its conditions does not hold. Returns whether it has. */
+  private boolean refuseIfChanged(Execution x, PartHeader header) {
+    List<Long> failed = failedWatches(x, header.watches());
+    if (failed.isEmpty() && areKeysNew(x, header)) {
+      return false;
+    }
+    Signal why = header.hasSeveralWatches() ? new Signal.WatchesFailed(failed) : Refusal.CHANGED;
+    x.reply.raw(why.reply());
+    return true;
+  }
+
+  private List<Long> failedWatches(Execution x, List<Long> watches) {
+    if (watches.isEmpty()) {
+      return List.of();
+    }
+    int first = compound.firstCommand(x.args) - watches.size();
+    int from = Math.max(0, 2 - first);
+    if (x.settings().movesWatches()) { // A watch may have gained keys that the part has not locked.
+      for (int i = from; i < watches.size(); i++) {
+        TransactionCommands.removeExpired(x, x.args.bytes(first + i));
+      }
+    } else {
+      watches.stream().distinct().forEach(watch -> TransactionCommands.removeExpired(x, watch));
+    }
+    Set<Long> failed = new LinkedHashSet<>();
+    for (int i = from; i < watches.size(); i++) {
+      if (!x.watches.isWatched(watches.get(i), x.args.bytes(first + i))) {
+        failed.add(watches.get(i));
       }
     }
+    return List.copyOf(failed);
+  }
+
+  private boolean areKeysNew(Execution x, PartHeader header) {
     int end = header.has(PartHeader.NEW_KEYS) ? compound.firstCommand(x.args) : 0;
     for (int i = 2; i < end; i++) {
       if (x.find(i) != Keyspace.ABSENT && !isSession(x.args, i)) {
@@ -380,7 +406,7 @@ public final class PreparedTransactions {
     if (isTried || wanted) {
       x.result.replaceFrom(begin);
     }
-    x.watches.end(PartHeader.read(x.args).watch());
+    PartHeader.read(x.args).watches().forEach(x.watches::end);
     x.transactions.end(part, true);
     unlocked(x, part, wasOpen);
     x.asTried(now, seed, ahead, room);

@@ -45,7 +45,7 @@ final class ScriptedTransaction {
     boolean isWatched = x.args.length(0) > 0;
     long watch = TransactionCommands.watchId(x.args);
     List<ByteBuffer> watched = isWatched ? x.watches.keys(watch) : List.of();
-    if (isWatched && !TransactionCommands.isUnchanged(x, watch)) {
+    if (isWatched && !TransactionCommands.isUnchanged(x, compound)) {
       x.reply.nilArray();
       return;
     }

@@ -66,7 +66,8 @@ public final class TransactionCommands {
   private static void watch(Execution x) {
     Args args = x.args;
     long id = watchId(args);
-    if (args.is(1, "0")) {
+    // After a slot move, the router's count of earlier keys may be that of another group.
+    if (args.is(1, "0") || (x.settings().movesWatches() && !args.is(1, "-"))) {
       x.watches.begin(id);
     }
     for (int i = 2; i < args.count(); i++) {
@@ -111,7 +112,7 @@ public final class TransactionCommands {
       return;
     }
     Args args = x.args;
-    if (args.length(0) > 0 && !isUnchanged(x, watchId(args))) {
+    if (args.length(0) > 0 && !isUnchanged(x, compound)) {
       x.reply.nilArray();
       return;
     }
@@ -165,16 +166,24 @@ public final class TransactionCommands {
     return error;
   }
 
-  /** Ends a watch; returns whether no watched key has changed. */
-  static boolean isUnchanged(Execution x, long watch) {
+  /** Ends the current transaction's watch; returns whether no watched key has changed. */
+  static boolean isUnchanged(Execution x, CompoundCommand compound) {
+    long watch = watchId(x.args);
     removeExpired(x, watch);
-    return x.watches.end(watch);
+    boolean isWhole =
+        !x.settings().movesWatches()
+            || compound.watched(x.args).stream().allMatch(key -> x.watches.isWatched(watch, key));
+    return x.watches.end(watch) && isWhole;
   }
 
   /** A watched key whose time is over has changed, and so has one of which a field is gone. */
   static void removeExpired(Execution x, long watch) {
     for (ByteBuffer key : x.watches.keys(watch)) {
-      x.changes.removeExpired(key.array(), 0, key.limit(), FIELDS_MAX);
+      removeExpired(x, key.array());
     }
+  }
+
+  static void removeExpired(Execution x, byte[] key) {
+    x.changes.removeExpired(key, 0, key.length, FIELDS_MAX);
   }
 }

@@ -251,14 +251,19 @@ public final class KeyspaceStateMachine implements StateMachine {
         return; // its leader tries again
       }
       Predicate<byte[]> inSlot = key -> keyspace.rules().slot(key) == leaving.slot();
-      state.watches.keysLeft(inSlot);
+      WatchMoves.leave(state, leaving, inSlot);
       blocked.keysLeft(inSlot, state.stamp);
     }
+    long heldSince = slots.table().since(change.slot());
     Runnable action = () -> state.leapTo(slots.apply(change, state.stamp));
     if (indexes == null) {
       action.run();
     } else {
       indexes.applySlotChange(change, action);
+    }
+    if (change instanceof SlotChange.Piece piece
+        && slots.table().since(piece.slot()) != heldSince) {
+      WatchMoves.arrive(state, piece);
     }
     transactions.allKeysChanged();
     slotChanged.accept(change);

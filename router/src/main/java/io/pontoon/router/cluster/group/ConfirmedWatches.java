@@ -45,7 +45,7 @@ final class ConfirmedWatches {
     }
   }
 
-  /** With another ID and a count that is not 0, the command adds keys to no existing watch. */
+  /** With another ID and {@code -} as its count, the command neither begins nor extends a watch. */
   private static void disarm(Args watch) {
     watch.array()[watch.offset(0)] ^= 1;
     watch.array()[watch.offset(1)] = '-';

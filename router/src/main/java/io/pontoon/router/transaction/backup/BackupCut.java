@@ -178,7 +178,7 @@ public final class BackupCut {
     @Override
     public PartRequest partFor(int group) {
       int flags = PartHeader.HOLDS | PartHeader.ALL_KEYS;
-      return new PartRequest(flags, new CommandList(), List.of(), 0, List.of(), false);
+      return new PartRequest(flags, new CommandList(), List.of(), List.of(), List.of(), false);
     }
 
     @Override
@@ -198,7 +198,7 @@ public final class BackupCut {
       again(
           switch (veto) {
             case Veto.Refused(Refusal why) when why == Refusal.MOVED -> MOVING;
-            case Veto.Refused _, Veto.Stale _ -> refuses + "; try again";
+            case Veto.Refused _, Veto.Stale _, Veto.WatchesFailed _ -> refuses + "; try again";
             case Veto.Outdated _ -> MOVING;
             case Veto.Rejected(Failure failure) -> refuses + ": " + failure.text();
             case Veto.Failed(Failure failure) -> failure.text();

@@ -27,6 +27,7 @@ import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -293,7 +294,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   private PartRequest part(int group, int flags, CommandList commands, List<byte[]> keys) {
     List<byte[]> its = watched.getOrDefault(group, List.of());
-    return new PartRequest(flags, commands, keys, first.watch, its, first.session.resp3());
+    List<Long> watches = Collections.nCopies(its.size(), first.watch);
+    return new PartRequest(flags, commands, keys, watches, its, first.session.resp3());
   }
 
   private CommandList planned(int group) {

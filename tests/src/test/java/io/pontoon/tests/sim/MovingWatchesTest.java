@@ -1,0 +1,130 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A slot move fails no watch, and hides no change of a watched key. */
+@Tag("integration")
+final class MovingWatchesTest extends Scenario {
+  private static final String NIL = "[]";
+
+  private SimClient watcher;
+  private String moving;
+  private String staying;
+  private String beyond;
+
+  @BeforeEach
+  void start() {
+    start(1);
+    watcher = client();
+    moving = key(1);
+    staying = key(1);
+    beyond = key(2);
+  }
+
+  private String keyed(String line) {
+    return line.replace("moving", moving).replace("staying", staying).replace("beyond", beyond);
+  }
+
+  private String run(String line) {
+    List<Supplier<String>> replies = send(watcher, router(1), keyed(line));
+    await("a reply to " + line, () -> replies.getLast().get() != null);
+    return replies.getLast().get();
+  }
+
+  private void moveTo(int group) {
+    world.nemesis().request(new MapChange.Depart(slotOf(moving), 3 - group, group));
+    await("the move", () -> groupOf(moving) == group);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "moving, SET moving 1",
+    "moving, SET staying 1",
+    "moving staying, SET staying 1",
+    "moving beyond, SET beyond 1",
+    "moving staying beyond, MSET staying 1 beyond 1",
+    "moving, 'EVAL return(redis.call(\"set\",KEYS[1],1)) 1 moving'"
+  })
+  void anUnchangedKeyKeepsItsWatch(String watched, String write) {
+    check(keyed("SET moving old"), "+OK");
+    run("WATCH " + watched);
+    moveTo(2);
+    assertEquals("[+OK]", run("MULTI; " + write + "; EXEC"));
+
+    run("WATCH " + watched);
+    moveTo(1);
+    moveTo(2);
+    assertEquals("[+OK]", run("MULTI; " + write + "; EXEC"));
+  }
+
+  @Test
+  void aWatchIsExtendedAfterTheMove() {
+    run("WATCH moving");
+    moveTo(2);
+    run("WATCH staying; WATCH beyond");
+    assertEquals("[+OK]", run("MULTI; SET staying 1; EXEC"));
+  }
+
+  /** The change comes before, between or after two moves, which reunite the watched keys. */
+  @ParameterizedTest
+  @CsvSource({
+    "moving, 0, SET staying 1",
+    "moving, 1, SET staying 1",
+    "moving, 2, SET staying 1",
+    "staying, 0, SET staying 1",
+    "staying, 1, SET staying 1",
+    "staying, 2, SET staying 1",
+    "moving, 1, 'EVAL return(redis.call(\"set\",KEYS[1],1)) 1 staying'",
+    "staying, 1, 'EVAL return(redis.call(\"set\",KEYS[1],1)) 1 staying'"
+  })
+  void aChangeFailsTheWatch(String changed, int moves, String write) {
+    run("WATCH moving staying");
+    for (int done = 0; done <= 2; done++) {
+      if (done == moves) {
+        check(keyed("SET " + changed + " other"), "+OK");
+      }
+      if (done < 2) {
+        moveTo(2 - done);
+      }
+    }
+    assertEquals(NIL, run("MULTI; " + write + "; EXEC"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"SET moving v PX 1500", "HSET moving a 1 b 2; HPEXPIRE moving 1500 FIELDS 1 a"})
+  void anExpiryWhileTheSlotIsFrozenFailsTheWatch(String write) {
+    call(keyed(write));
+    run("WATCH moving");
+    world.nemesis().request(new MapChange.Depart(slotOf(moving), 1, 2));
+    while (world.watch().replicasOf(1).stream().allMatch(this::holdsSlot)) {
+      pass(MILLI / 20);
+    }
+    for (SimNode from : world.nodes()) {
+      for (SimNode to : world.nodes()) {
+        if (!from.equals(to)) {
+          delay(from, to, 3 * SECOND);
+        }
+      }
+    }
+    await("the move", () -> groupOf(moving) == 2);
+    pass(2 * SECOND);
+    assertEquals(NIL, run("MULTI; SET beyond 1; EXEC"));
+  }
+
+  private boolean holdsSlot(Replica replica) {
+    return ((KeyspaceStateMachine) replica.machine()).slots().table().holds(slotOf(moving));
+  }
+}

@@ -15,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
  * counts from when the key was asked for, and lasts as long as the value's {@link LeaseTerms} say.
  * It is renewed in the background while scripts are in use, so that a call after a pause does not
  * wait.
+ *
+ * <p>Times come from the clock, because a turn of the loop can stall for longer than a lease and
+ * then read more calls.
  */
 @NullMarked
 final class CatalogLease {
@@ -63,9 +66,9 @@ final class CatalogLease {
     this.loop = loop;
     this.store = store;
     this.onFlush = onFlush;
-    this.end = loop.now();
-    this.changedAt = loop.now();
-    this.seenAt = loop.now();
+    this.end = loop.clockNow();
+    this.changedAt = loop.clockNow();
+    this.seenAt = loop.clockNow();
   }
 
   /** The copy, which is current only while the lease {@link #isValid}. */
@@ -74,18 +77,18 @@ final class CatalogLease {
   }
 
   boolean isValid() {
-    return end - loop.now() > 0;
+    return end - loop.clockNow() > 0;
   }
 
   /** Whether the sources of the copy have been loaded for so long that all routers know them. */
   boolean isSettled() {
-    return loop.now() - changedAt > libraries.terms().expiryNanos();
+    return loop.clockNow() - changedAt > libraries.terms().expiryNanos();
   }
 
   /** The terms for the value that replaces this one. */
   LeaseTerms termsAfter(Libraries value) {
     LeaseTerms terms = value.terms();
-    return terms.next(value.hasHeaderOf(seen) && loop.now() - seenAt > terms.expiryNanos());
+    return terms.next(value.hasHeaderOf(seen) && loop.clockNow() - seenAt > terms.expiryNanos());
   }
 
   /** Runs {@code then} when no loop can use a value older than this one, which is committed. */
@@ -96,7 +99,7 @@ final class CatalogLease {
 
   /** Notes a call of a script, which starts or prolongs the background renewals. */
   void use() {
-    usedAt = loop.now();
+    usedAt = loop.clockNow();
     if (!isKept) {
       isKept = true;
       keepAfter(isValid() ? end - libraries.terms().leaseNanos() : usedAt);
@@ -108,7 +111,7 @@ final class CatalogLease {
       then.run();
       return;
     }
-    waiters.add(new Waiter(loop.now(), then, failed));
+    waiters.add(new Waiter(loop.clockNow(), then, failed));
     // A background renewal may be about to time out, so waiters do not rely on it.
     if (!renews) {
       renews = true;
@@ -122,11 +125,12 @@ final class CatalogLease {
 
   /** Schedules the next background renewal for the middle of a lease that began at this time. */
   private void keepAfter(long began) {
-    loop.later(Math.max(0, began + libraries.terms().leaseNanos() / 2 - loop.now()), this::keep);
+    loop.later(
+        Math.max(0, began + libraries.terms().leaseNanos() / 2 - loop.clockNow()), this::keep);
   }
 
   private void keep() {
-    long now = loop.now();
+    long now = loop.clockNow();
     if (now - usedAt > KEPT_NANOS) {
       isKept = false;
     } else if (hasLeader()) {
@@ -135,7 +139,7 @@ final class CatalogLease {
             lengthenIfShort();
             keepAfter(now);
           },
-          _ -> keepAfter(loop.now()));
+          _ -> keepAfter(loop.clockNow()));
     } else {
       keepAfter(now);
     }
@@ -143,7 +147,7 @@ final class CatalogLease {
 
   /** Reads the key; {@code adopted} runs with the new lease, before any waiter does. */
   private void renew(Runnable adopted, Consumer<String> failed) {
-    long asked = loop.now();
+    long asked = loop.clockNow();
     Consumer<Libraries> read =
         current -> {
           adopt(current, asked);
@@ -154,7 +158,7 @@ final class CatalogLease {
         "getrange",
         HEADER_RANGE,
         header -> {
-          tripNanos[nextTrip] = loop.now() - asked;
+          tripNanos[nextTrip] = loop.clockNow() - asked;
           nextTrip = (nextTrip + 1) % TRIPS;
           if (libraries.hasHeader(header)) {
             read.accept(libraries);
@@ -170,14 +174,14 @@ final class CatalogLease {
     if (current.flushes() != libraries.flushes()) {
       onFlush.run();
     }
-    changedAt = current.sources().equals(libraries.sources()) ? changedAt : loop.now();
+    changedAt = current.sources().equals(libraries.sources()) ? changedAt : loop.clockNow();
     libraries = current;
     end = asked + current.terms().leaseNanos();
     see(current);
   }
 
   private void see(Libraries value) {
-    seenAt = value.hasHeaderOf(seen) ? seenAt : loop.now();
+    seenAt = value.hasHeaderOf(seen) ? seenAt : loop.clockNow();
     seen = value;
   }
 

@@ -73,7 +73,7 @@ final class PrivateScripts {
   @Nullable Script cached(ScriptOwner owner, String sha1) {
     Name name = new Name(owner.keyspace(), sha1);
     Long end = leaseEnds.getIfPresent(name);
-    if (end == null || end - loop.now() <= 0) {
+    if (end == null || end - loop.clockNow() <= 0) {
       return null;
     }
     keep(name);

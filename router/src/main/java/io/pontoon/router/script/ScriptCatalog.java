@@ -252,6 +252,7 @@ public final class ScriptCatalog {
             then.accept(script);
             return;
           }
+          long flushes = lease.libraries().flushes();
           ask(
               home(),
               table.internal("script_source"),
@@ -260,15 +261,19 @@ public final class ScriptCatalog {
                   then.accept(
                       ReplyScan.isNil(reply, 0)
                           ? null
-                          : compileStored(ReplyScan.content(reply, 0))),
+                          : compileStored(ReplyScan.content(reply, 0), flushes)),
               error -> then.accept(null));
         });
   }
 
-  /** Null for the source of a library, which a group keeps in the same place. */
-  private Script compileStored(byte[] source) {
+  /**
+   * Null for the source of a library, which a group keeps in the same place. The script is not
+   * cached if the loop has learned of a flush since it asked, because no later one may remove it.
+   */
+  private Script compileStored(byte[] source, long flushesWhenAsked) {
     try {
-      return cache.add(Script.compile(source));
+      Script script = Script.compile(source);
+      return lease.libraries().flushes() == flushesWhenAsked ? cache.add(script) : script;
     } catch (ScriptException library) {
       return null;
     }

@@ -3,6 +3,8 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.sim.base.LinkShape;
 import java.util.List;
 import java.util.function.Supplier;
@@ -94,6 +96,26 @@ final class ScriptLeasesTest extends DistantScenario {
     finish(send(call));
     pass(5 * SECOND);
     check("SCRIPT FLUSH", "+OK");
+    assertNoScript(call);
+  }
+
+  /** The catalog's leader reports the flush before the source arrives from the first group. */
+  @Test
+  void aSourceThatWasReadBeforeAFlushIsNotCached() {
+    start(Layout.TWO_LEADERS);
+    int slot = Slots.plain(new byte[0]);
+    if (world.watch().map().slots().of(slot) == 1) {
+      world.nemesis().request(new MapChange.Depart(slot, 1, 2));
+      await("the catalog's move", () -> world.watch().map().slots().of(slot) == 2);
+    }
+    String call = "EVALSHA " + call("SCRIPT LOAD return(1)").substring(1) + " 0";
+    finish(send("EVAL return(2) 0"));
+    pass(2 * SECOND);
+    delay(leader(1), router(1), 20 * TRIP);
+    List<Supplier<String>> overlapping = send(call);
+    pass(2 * TRIP);
+    check("SCRIPT FLUSH", "+OK");
+    assertEquals(":1", finish(overlapping));
     assertNoScript(call);
   }
 

@@ -5,6 +5,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.ClusterClient;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,14 +17,17 @@ public final class ZoneReporter {
   private static final long PERIOD_NANOS = 5_000_000_000L;
 
   private final ClusterClient cluster;
+  private final LongSupplier clientCommands;
   private final String zone;
   private long reportedAt;
-  private long reported;
+  private long sentBefore;
+  private long calledBefore;
   private boolean isUnanswered;
 
-  /** See {@link ZoneUsage#zone}. */
-  public ZoneReporter(ClusterClient cluster, String zone, long now) {
+  /** {@code clientCommands} counts the loop's calls. For the zone, see {@link ZoneUsage#zone}. */
+  public ZoneReporter(ClusterClient cluster, LongSupplier clientCommands, String zone, long now) {
     this.cluster = cluster;
+    this.clientCommands = clientCommands;
     this.zone = zone;
     this.reportedAt = now;
   }
@@ -33,8 +37,12 @@ public final class ZoneReporter {
     if (now - reportedAt < PERIOD_NANOS) {
       return;
     }
-    int commands = Math.clamp(cluster.sentToLeaders() - reported, 0, Integer.MAX_VALUE);
-    reported = cluster.sentToLeaders();
+    long sent = cluster.sentToLeaders() - sentBefore;
+    long called = clientCommands.getAsLong() - calledBefore;
+    // An idle loop also sends reads, to renew its leases on scripts, but no client waits for them.
+    int commands = Math.clamp(Math.min(sent, called), 0, Integer.MAX_VALUE);
+    sentBefore += sent;
+    calledBefore += called;
     reportedAt = now;
     // Without a controller reports are dropped, because they would be stale when it returns.
     if (commands > 0 && !isUnanswered && isOfUse(cluster.table().map())) {

@@ -150,7 +150,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     this.usage = new UsageObserver(clusterClient, counters.crossGroup(), ruleSuggestions, now);
     // Clients of a node's port follow the leaders, so that node's zone says nothing about theirs.
     String zone = facts.isNodePort() ? "" : facts.config().get(RouterConfig.ZONE);
-    this.zoneReporter = new ZoneReporter(clusterClient, zone, now);
+    this.zoneReporter = new ZoneReporter(clusterClient, counters::allCalls, zone, now);
     this.dispatcher = dispatchers.create(this, facts, randomness);
     facts.access().users().onChange(() -> loop.execute(this::followUsers));
     loop.schedule(this::slowTimer, SLOW_TIMER_NANOS);

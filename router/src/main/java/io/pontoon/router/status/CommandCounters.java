@@ -328,7 +328,7 @@ public final class CommandCounters {
     return new CommandStats(calls, failed, rejected, nanos, buckets);
   }
 
-  long allCalls() {
+  public long allCalls() {
     long all = 0;
     for (Instruments command : commands) {
       all += command == null ? 0 : command.calls.value();

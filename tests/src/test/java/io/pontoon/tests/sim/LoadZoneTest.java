@@ -99,6 +99,17 @@ final class LoadZoneTest extends Scenario {
     assertAllLedBy(home);
   }
 
+  /** After one script, a router renews its lease about twenty times a second for a minute. */
+  @Test
+  void aRoutersOwnReadsAreNoLoad() {
+    startInZones(LeaderPlacement.AUTO);
+    for (int i = 0; i < 2; i++) {
+      ask(router(2), "EVAL return(1) 0", ":1");
+      load(LONG_SECONDS / 2, 6, 0);
+    }
+    assertAllLedBy(others.get(0));
+  }
+
   @Test
   void theOptionLeaderZoneOutranksTheLoad() {
     startInZones(LeaderPlacement.AUTO);

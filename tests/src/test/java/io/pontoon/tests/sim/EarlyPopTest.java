@@ -248,10 +248,12 @@ final class EarlyPopTest extends DistantScenario {
   void anEarlierPushAtAnotherLeaderIsServedFirst() {
     start(Layout.ONE_LEADER);
     Supplier<String> pop = block();
-    moveLeader(1);
-    pass(5 * TRIP);
-    finish(send("LPUSH " + first + " x"));
-    push(last, "y");
+    SimNode next = moveLeader(1);
+    SimClient pusher = client();
+    finish(send(pusher, router(2), "DEL " + key(1) + "; DEL " + key(2)));
+    delay(next, router(1), 10 * TRIP); // The router would otherwise claim x before y is pushed.
+    finish(send(pusher, router(2), "LPUSH " + first + " x"));
+    send(pusher, router(2), "LPUSH " + last + " y");
     assertEquals(popped(first, "x"), replyOf(pop));
     checkLeft(1);
   }

@@ -51,9 +51,10 @@ final class KeyAnalysis {
    *
    * @param plainCalls the commands that it calls if it is also plain, else null. A plain script has
    *     no functions, and no loops but single ones over its arguments.
+   * @param copies see {@link Script#copies}
    */
-  record Proof(boolean declaresAllKeys, List<CommandSpec> plainCalls) {
-    static final Proof NONE = new Proof(false, null);
+  record Proof(boolean declaresAllKeys, List<CommandSpec> plainCalls, int copies) {
+    static final Proof NONE = new Proof(false, null, Integer.MAX_VALUE);
   }
 
   /** Expressions whose value may go anywhere. */
@@ -63,6 +64,8 @@ final class KeyAnalysis {
   private final Set<Variable> keyVariables = new LinkedHashSet<>();
 
   private final List<CommandSpec> calls = new ArrayList<>();
+  private final WrittenValues written = new WrittenValues();
+  private boolean hasLoop;
   private boolean proved = true;
   private boolean isPlain = true;
   private boolean isInLoop;
@@ -76,8 +79,15 @@ final class KeyAnalysis {
       analysis.expression(analysis.escaping.pop());
     }
     return analysis.proved
-        ? new Proof(true, analysis.isPlain ? List.copyOf(analysis.calls) : null)
+        ? new Proof(true, analysis.isPlain ? List.copyOf(analysis.calls) : null, analysis.copies())
         : Proof.NONE;
+  }
+
+  private int copies() {
+    if (!isPlain || !written.areSmall()) {
+      return Integer.MAX_VALUE;
+    }
+    return hasLoop ? ITERATIONS_MAX : calls.size();
   }
 
   private void block(List<Expression> values, List<Statement> body) {
@@ -90,7 +100,9 @@ final class KeyAnalysis {
       case Statement.Declare declare -> declare(declare.variables(), declare.values());
       case Statement.DeclareFunction declare -> escaping.add(declare.function());
       case Statement.Assign assign -> {
-        assign.targets().forEach(this::target);
+        for (int i = 0; i < assign.targets().size(); i++) {
+          target(assign.targets().get(i), i, assign.values());
+        }
         escaping.addAll(assign.values());
       }
       case Statement.Invoke invoke -> escaping.add(invoke.call());
@@ -130,6 +142,7 @@ final class KeyAnalysis {
     boolean wasInLoop = isInLoop;
     isPlain &= isBounded && !wasInLoop;
     isInLoop = true;
+    hasLoop = true;
     block(values, body);
     isInLoop = wasInLoop;
   }
@@ -156,6 +169,9 @@ final class KeyAnalysis {
 
   /** Another name for something guarded is harmless; its uses are looked at. */
   private void declare(List<Variable> variables, List<Expression> values) {
+    for (int i = 0; i < variables.size(); i++) {
+      written.assign(variables.get(i), i, values);
+    }
     for (int i = 0; i < values.size(); i++) {
       boolean isAlias =
           i < variables.size()
@@ -168,8 +184,11 @@ final class KeyAnalysis {
     }
   }
 
-  private void target(Expression target) {
-    if (target instanceof Index index) {
+  private void target(Expression target, int place, List<Expression> values) {
+    if (target instanceof Local local) {
+      written.assign(local.variable(), place, values);
+    } else if (target instanceof Index index) {
+      written.write(values); // The table may be ARGV.
       escaping.add(index.table());
       escaping.add(index.key());
     }
@@ -221,6 +240,9 @@ final class KeyAnalysis {
       proved &= command != null && hasDeclaredKeys(command, call.arguments());
       if (proved) {
         calls.add(command);
+        if (command.isWrite()) {
+          written.write(call.arguments());
+        }
         // A page of a scan differs between replicas, so a group refuses the script that reads one.
         isPlain &= !command.name().endsWith("scan");
       }

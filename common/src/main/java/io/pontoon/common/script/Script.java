@@ -228,6 +228,14 @@ public final class Script {
     return proof.plainCalls();
   }
 
+  /**
+   * About how often a plain script may pass one of its arguments to a write; {@code
+   * Integer.MAX_VALUE} if it may also pass other large values.
+   */
+  public int copies() {
+    return proof.copies();
+  }
+
   Dialect dialect() {
     return dialect;
   }

@@ -51,6 +51,7 @@ public final class GrowthLimit {
   private long shareLeft;
   private long addedBefore;
   private long journalBefore;
+  private long peak;
   private @Nullable Excess excess;
 
   GrowthLimit(Keyspace keyspace) {
@@ -80,6 +81,7 @@ public final class GrowthLimit {
   private void begin(Execution x, GrowthRoom room, long taken) {
     write = x;
     excess = null;
+    peak = 0;
     diskLeft = left(room.disk(), taken);
     memoryLeft = left(room.memory(), taken);
     shareLeft = Long.MAX_VALUE;
@@ -87,10 +89,13 @@ public final class GrowthLimit {
     journalBefore = keyspace.journals().recordedBytes();
   }
 
-  /** As {@link #begin}, for scripts. No leader can tell what they add, so they get only a share. */
+  /**
+   * As {@link #begin}, for scripts, which get only a share. One that cannot be sent again in order
+   * gets the whole room instead, since its leader has tried it and has claimed what it adds.
+   */
   public void beginScript(Execution x) {
     begin(x);
-    if (x.spec().isWrite()) {
+    if (x.spec().isWrite() && !x.script.mayBeOvertaken()) {
       shareLeft = left(ofEntry.share(), spent);
     }
   }
@@ -126,6 +131,11 @@ public final class GrowthLimit {
     return keyspace.traffic().added() - addedBefore;
   }
 
+  /** The most that the last write had added, or was about to add, when it was measured. */
+  public long peak() {
+    return peak;
+  }
+
   /** The bound that the current write has exceeded; null if there is none. */
   public @Nullable Excess excess() {
     return write == null ? null : excess;
@@ -142,6 +152,7 @@ public final class GrowthLimit {
 
   private @Nullable Excess measure(long more, long moved) {
     long added = added() + more;
+    peak = Math.max(peak, added);
     long resident = added + keyspace.journals().recordedBytes() - journalBefore;
     if (write == null
         || excess != null

@@ -83,14 +83,15 @@ final class GrowthAdmission {
     BatchGrowth growth = batchCheck.growth(commands, machine.keyspace(), wholeRoom);
     mayExpand |= growth.mayExpand();
     hasScript |= growth.hasScript();
-    if (growth.bytes() <= DiskCheck.SMALL_BYTES) {
+    long tried = growth.hasScript() ? machine.triedGrowth(commands, () -> ownRoom(machine)) : 0;
+    if (growth.bytes() + tried <= DiskCheck.SMALL_BYTES) {
       return true;
     }
     if (replica.appliedIndex() == replica.lastIndex()) {
       applied(Long.MAX_VALUE); // The remaining entries were refused or overwritten.
     }
     GrowthRoom room = room();
-    long bytes = Math.min(growth.bytes(), room.whole());
+    long bytes = Math.min(growth.bytes() + tried, room.whole());
     // Without room, apply refuses all large copies, so waiting would only delay deletions.
     if (room.whole() == Long.MAX_VALUE || bytes <= DiskCheck.SMALL_BYTES || host.overMemory()) {
       return true;
@@ -100,6 +101,16 @@ final class GrowthAdmission {
       return true;
     }
     return takeClaimed(bytes, room, size(machine));
+  }
+
+  /** The room with the share that the group could take at once, perhaps out of its claim. */
+  private GrowthRoom ownRoom(KeyspaceStateMachine machine) {
+    GrowthRoom room = room();
+    long share = freeShare(room, machine);
+    if (claim != null && claim.poll() == LogSpace.Claim.State.GRANTED) {
+      share = Math.max(share, claimLeft(claim, size(machine)));
+    }
+    return new GrowthRoom(room.disk(), room.memory(), share);
   }
 
   private boolean takeClaimed(long bytes, GrowthRoom room, long size) {

@@ -235,7 +235,8 @@ final class Proposals {
       builder.undo(begin);
       return Status.BUSY; // routers try again until their deadline
     }
-    if (!growth.admit(commands) && !replica.runs().mayLoseSession(batch)) {
+    // A first batch has no session yet that could expire while it waits for a claim.
+    if (!growth.admit(commands) && (batch.seq() == 1 || !replica.runs().mayLoseSession(batch))) {
       builder.undo(begin);
       return Status.BUSY;
     }

@@ -3,6 +3,7 @@ package io.pontoon.node.command.internal;
 import io.pontoon.common.acl.AclException;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.ScriptRefusal;
@@ -14,6 +15,7 @@ import io.pontoon.common.script.ScriptException;
 import io.pontoon.common.script.ScriptFunction;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
+import io.pontoon.node.command.DiskCheck;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.ScriptSources;
@@ -74,6 +76,44 @@ public final class ScriptCommands {
     try {
       scope.end(run(x, scope));
     } finally {
+      scope.close();
+    }
+  }
+
+  /** Whether a plain script's request may add much more than its own size. */
+  public boolean mayAddMuch(Args args) {
+    if (args.count() <= ScriptRequest.NUMKEYS
+        || !ScriptRequest.isPlain(args)
+        || ScriptRequest.has(args, ScriptRequest.STORE | ScriptRequest.STORED)) {
+      return false; // A reserved run brings its sources, and a trial must not store one.
+    }
+    String sha1 = ScriptRequest.sha1(args);
+    Script script = compiled.get(sha1);
+    script =
+        script != null ? script : compile(sha1, args.bytes(ScriptRequest.SOURCE), false, false);
+    if (script == null || script.plainCalls() == null) {
+      return false;
+    }
+    long longest = 1;
+    for (int i = ScriptRequest.NUMKEYS; i < args.count(); i++) {
+      longest = Math.max(longest, args.length(i));
+    }
+    for (CommandSpec call : script.plainCalls()) {
+      if (DiskCheck.expands(call)) {
+        return true;
+      }
+    }
+    return longest * script.copies() > DiskCheck.SMALL_BYTES;
+  }
+
+  /** Runs a plain script on this replica alone, and undoes it. */
+  public void tryOut(Execution x) {
+    x.changes.beginTrial();
+    ScriptScope scope = new ScriptScope(x, ScriptScope.STEPS_LONG);
+    try {
+      run(x, scope);
+    } finally {
+      scope.end(ScriptRefusal.OVER_BUDGET);
       scope.close();
     }
   }

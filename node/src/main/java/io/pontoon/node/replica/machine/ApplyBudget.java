@@ -104,8 +104,12 @@ final class ApplyBudget {
    * first command of such a run has {@code NO_WAIT} as its only flag.
    */
   void noteRun(int runFlags) {
-    boolean isContinued = isInReservedRun && (runFlags & CommandCodec.NO_WAIT) != 0;
-    isInReservedRun = isLogged && (runFlags == CommandCodec.NO_WAIT || isContinued);
+    isInReservedRun = isLogged && isReserved(runFlags, isInReservedRun);
+  }
+
+  static boolean isReserved(int runFlags, boolean followsReserved) {
+    return runFlags == CommandCodec.NO_WAIT
+        || (followsReserved && (runFlags & CommandCodec.NO_WAIT) != 0);
   }
 
   boolean isInReservedRun() {

@@ -68,6 +68,7 @@ public final class Commands implements CommandRunner {
   private final CommandFunction[] byId;
   private final BlockingCommands blocking;
   private final PreparedTransactions prepared;
+  final ScriptCommands scripts;
 
   /**
    * Binds all functions.
@@ -113,13 +114,10 @@ public final class Commands implements CommandRunner {
     ValueCommands.bind(binder, table, this);
     StagingCommands.bind(binder, table, this);
     TransactionCommands transactions = TransactionCommands.bind(binder, table, this);
+    scripts = ScriptCommands.bind(binder, table, this);
     prepared =
         PreparedTransactions.bind(
-            binder,
-            table,
-            transactions,
-            PlannedCommands.bind(binder, table, this),
-            ScriptCommands.bind(binder, table, this));
+            binder, table, transactions, PlannedCommands.bind(binder, table, this), scripts);
     SessionCommands.bind(binder, table, this);
     OutcomeCommands.bind(binder, table);
     blocking = BlockingCommands.bind(binder, table, this);

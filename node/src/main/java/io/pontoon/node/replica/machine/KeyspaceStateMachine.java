@@ -9,6 +9,7 @@ import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.GroupSettings;
+import io.pontoon.node.command.GrowthRoom;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.ScriptEffects;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** A data group's state machine: applies each section of a log entry, and proposes upkeep. */
 public final class KeyspaceStateMachine implements StateMachine {
@@ -56,6 +58,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final Uploads uploads;
   private final BatchExecutor executor;
   private final BatchCheck batchCheck;
+  private final ScriptTrials trials;
   private final LogPayload.Reader reader = new LogPayload.Reader();
   private final ExpirySweep sweep;
   private final Evictor evictor;
@@ -90,6 +93,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.uploads = state.uploads;
     this.executor = new BatchExecutor(table, commands, limits, state);
     this.batchCheck = new BatchCheck(table);
+    this.trials = new ScriptTrials(commands.scripts, state, executor);
     this.sweep = new ExpirySweep(keyspace, slots.table()::serves);
     this.evictor = new Evictor(keyspace, slots.table()::serves, transactions);
   }
@@ -169,6 +173,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public boolean grows(EncodedCommands commands) {
     return batchCheck.grows(commands);
+  }
+
+  /** See {@link ScriptTrials#bytes}. */
+  public long triedGrowth(EncodedCommands commands, Supplier<GrowthRoom> room) {
+    return trials.bytes(commands, room);
   }
 
   @Override

@@ -196,6 +196,50 @@ final class GrowthRoomTest extends TierScenario {
     assertEquals(List.of("+OK", ":3000001"), awaitAll(send(client, router(2), pipeline)));
   }
 
+  /** Each script adds 3 MB for the argument 1, which exceeds its share, and little for 0. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis.call('setrange',KEYS[1],ARGV[1]*3e6,'x')",
+        "redis.call('set',KEYS[1],string.rep('x',ARGV[1]*3e6+1))",
+        "for i=1,1000 do redis.call('append',KEYS[1],string.rep('x',ARGV[1]*3e3)) end"
+            + " redis.call('setnx',KEYS[1],'') redis.call('setrange',KEYS[1],ARGV[1]*3e6,'x')"
+      })
+  void aScriptThatExceedsItsShareKeepsItsPlaceInAPipeline(String script) {
+    startTiered(GROUPS);
+    world.nodes().forEach(node -> node.disk().resize(DISK_BYTES));
+    restartAll(GROUPS);
+    String key = key(1);
+    String run = eval(script + " return 1", "1 " + key);
+    var client = client();
+    assertEquals(List.of(":1"), awaitAll(send(client, router(2), run + " 0")));
+
+    String pipeline = "SET %2$s 1; %3$s 1; APPEND %1$s y; INCR %2$s".formatted(key, key(2), run);
+    assertEquals(
+        List.of("+OK", ":1", ":3000002", ":2"), awaitAll(send(client, router(2), pipeline)));
+    world.watch().checkEqual();
+  }
+
+  @Test
+  void theScriptsOfOnePipelineStayWithinTheMemoryTogether() {
+    startWithSmallMachines(GROUPS, 0, 1, 2);
+    world.nodes().forEach(node -> node.memoryMax(10 << 20));
+    restartAll(GROUPS);
+    String pad = "EVAL return(redis.call('setbit',KEYS[1],ARGV[1],1)) 1 ";
+    var client = client();
+    assertEquals(List.of(":0"), awaitAll(send(client, router(2), pad + key(1) + " 0")));
+
+    String pipeline =
+        IntStream.rangeClosed(1, GROUPS)
+            .mapToObj(group -> pad + key(group) + " 199999999")
+            .collect(Collectors.joining("; "));
+    List<String> replies = awaitAll(send(client, router(2), pipeline));
+    replies.forEach(reply -> assertMatches(":0|" + OOM, reply));
+    long stored = replies.stream().filter(":0"::equals).count();
+    assertTrue(stored == 1 || stored == 2, replies.toString()); // Each has 25 MB.
+    world.watch().checkEqual();
+  }
+
   @Test
   void theMemoryOfAFollowerBoundsAWrite() {
     startWithSmallMachines(6, 0);

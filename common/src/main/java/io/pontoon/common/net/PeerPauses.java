@@ -27,11 +27,12 @@ public final class PeerPauses {
    * @param lane any number that distinguishes the sender's lanes
    * @param millis how long it may be silent; 0 when the pause is over
    * @param waitsForDisk whether the lane stays silent until its disk has space for cold values
+   * @param waitsForMemory whether it stays silent until its machine has memory
    */
-  public record Pause(long lane, int millis, boolean waitsForDisk) {
+  public record Pause(long lane, int millis, boolean waitsForDisk, boolean waitsForMemory) {
     /** The pause for executing a command of this size. */
     public static Pause of(long lane, long bytes) {
-      return new Pause(lane, (int) Math.min(MILLIS_MAX, bytes / BYTES_A_MILLI), false);
+      return new Pause(lane, (int) Math.min(MILLIS_MAX, bytes / BYTES_A_MILLI), false, false);
     }
   }
 

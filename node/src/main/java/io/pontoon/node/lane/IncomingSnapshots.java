@@ -180,17 +180,16 @@ final class IncomingSnapshots {
     int group = stream.replica.group();
     Refusal before = refusals.get(group);
     long bytes = Math.max(stream.size, before == null ? 0 : before.bytes);
+    // The old state stays until the new one is loaded, so the machine must hold both.
+    long missing = parts.memory().room().missingForSnapshot(bytes);
     if (group == GroupInfo.META
-        || parts.snapshotMemory().reserve(group, bytes - stream.replacedBytes)) {
+        || (missing == 0 && parts.snapshotMemory().reserve(group, bytes - stream.replacedBytes))) {
       refusals.remove(group);
       return true;
     }
     if (before == null) {
       log.warn(
-          "group {}: refusing a snapshot of {} bytes, which does not fit memory.max; raise that and"
-              + " any tiering.data-max, or add a node",
-          group,
-          bytes);
+          "group {}: refusing a snapshot of {} bytes, which {}", group, bytes, misfit(missing));
       refusals.put(group, new Refusal(0, now));
     }
     boolean givesWay = before != null && now - before.at >= GIVE_WAY_NANOS;
@@ -199,6 +198,15 @@ final class IncomingSnapshots {
     }
     replies.send(stream, 0, givesWay ? State.FAILED : State.LATER);
     return false;
+  }
+
+  /** {@code missing} is what the machine lacks; 0 if the node's own limit is in the way. */
+  private static String misfit(long missing) {
+    return missing == 0
+        ? "does not fit memory.max; raise that and any tiering.data-max, or add a node"
+        : "does not fit this machine or container: at least "
+            + Math.ceilDiv(missing, 1 << 20)
+            + " MiB are missing; restart the node with more memory, or add a node";
   }
 
   /** The share of a group's snapshot that is received and loaded; -1 if none is on its way. */
@@ -355,12 +363,14 @@ final class IncomingSnapshots {
   private void checkMemory(Stream stream, StateMachine machine, int loaded) throws IOException {
     stream.loadedBytes = stream.loadedBytes + loaded;
     stream.usedBytes = machine.usedBytes();
-    if (!parts.snapshotMemory().raise(stream.id.group(), stream.usedBytes - stream.replacedBytes)
+    long missing =
+        stream.id.group() == GroupInfo.META ? 0 : parts.memory().room().missingForSnapshot(0);
+    if (missing > 0
+        || !parts.snapshotMemory().raise(stream.id.group(), stream.usedBytes - stream.replacedBytes)
         || (machine.tiering() != null
             && parts.snapshotMemory().exceedsMemory(stream.replacedFixedBytes))) {
       stream.overflowed = true;
-      throw new IOException(
-          "it does not fit memory.max; raise that and any tiering.data-max, or add a node");
+      throw new IOException("it " + misfit(missing));
     }
   }
 

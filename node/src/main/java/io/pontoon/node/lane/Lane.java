@@ -143,7 +143,8 @@ public final class Lane implements ReplicaHost {
     this.compaction = new LaneCompaction(this, laneTicker.memory(), snapshots::heldBytes);
     NodeTier tier = parts.memory().tier();
     this.sweep = tier == null ? null : new LaneSweep(this, compaction, tier);
-    this.wait = new LaneWait(pause, laneTicker.handover(), peers);
+    this.wait =
+        new LaneWait(pause, laneTicker.handover(), peers, replicas, parts.memory().tier() != null);
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);
@@ -343,9 +344,7 @@ public final class Lane implements ReplicaHost {
         replica != null;
         replica = replicas.nextActive()) {
       replica.time(now, wallMillis);
-      if (sweep != null) {
-        wait.attach(replica);
-      }
+      wait.attach(replica);
       replica.doWork();
       search.track(replica);
       boolean mayHaveGrown = replica.takeMayHaveGrown();

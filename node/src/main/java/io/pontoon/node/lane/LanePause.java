@@ -69,11 +69,11 @@ final class LanePause {
   }
 
   /**
-   * Says that the lane begins or ends a wait for disk space. That may last long, so it ends an
-   * announced pause, for which peers would delay their elections.
+   * Says that the lane begins or ends a wait for disk space or memory. That may last long, so it
+   * ends an announced pause, for which peers would delay their elections.
    */
-  void waitForDisk(boolean begins) {
-    send(new PeerPauses.Pause(group, 0, begins));
+  void waitFor(boolean disk, boolean memory) {
+    send(new PeerPauses.Pause(group, 0, disk, memory));
   }
 
   private void announce(long bytes) {

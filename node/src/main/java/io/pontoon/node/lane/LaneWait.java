@@ -1,21 +1,34 @@
 package io.pontoon.node.lane;
 
+import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Tiering;
 import io.pontoon.node.store.cold.ColdTier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a lane does before it waits for disk space in the middle of an entry. It reads nothing
- * during the wait, so all that others must know is sent beforehand. Owned by the lane.
+ * What a lane does before it waits for disk space or memory in the middle of an entry. It reads
+ * nothing during the wait, so all that others must know is sent beforehand. Owned by the lane.
  */
 @NullMarked
 final class LaneWait implements ColdTier.Waiter {
   private final LanePause pause;
   private final LeaderHandover handover;
   private final PeerOutbox peers;
+  private final LaneReplicas replicas;
 
-  LaneWait(LanePause pause, LeaderHandover handover, PeerOutbox peers) {
+  /** A node with tiering waits for its disk, and one without for memory. */
+  private final boolean isTiered;
+
+  LaneWait(
+      LanePause pause,
+      LeaderHandover handover,
+      PeerOutbox peers,
+      LaneReplicas replicas,
+      boolean isTiered) {
+    this.replicas = replicas;
+    this.isTiered = isTiered;
     this.pause = pause;
     this.handover = handover;
     this.peers = peers;
@@ -26,18 +39,25 @@ final class LaneWait implements ColdTier.Waiter {
     Tiering tiering = replica.isClosed() ? null : replica.machine().tiering();
     if (tiering != null) {
       tiering.runOn(this);
+    } else if (replica.machine() instanceof KeyspaceStateMachine machine) {
+      machine.keyspace().runOn(this);
     }
   }
 
   @Override
   public void beginsWait() {
-    pause.waitForDisk(true);
+    pause.waitFor(isTiered, !isTiered);
     handover.abdicateAll();
     peers.flush();
+    for (int i = 0; !isTiered && i < replicas.size(); i++) {
+      if (replicas.at(i).machine() instanceof KeyspaceStateMachine machine) {
+        machine.keyspace().memory().releaseRetired();
+      }
+    }
   }
 
   @Override
   public void endsWait() {
-    pause.waitForDisk(false);
+    pause.waitFor(false, false);
   }
 }

@@ -140,7 +140,7 @@ final class LeaderHandover {
                       .thenComparing(each -> !isFull(replica, each)));
       if (heir.isPresent()) {
         log.warn(
-            "group {}: handing leadership to node {}, because this lane waits for disk space",
+            "group {}: handing leadership to node {}, because this lane waits for room",
             replica.group(),
             replica.info().nodeOf(heir.get().replica()));
         replica.leadership().abdicate(heir.get().replica());

@@ -9,6 +9,7 @@ import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.cold.ColdTier;
+import io.pontoon.node.store.cold.MemoryGuard;
 
 /**
  * Makes the empty states of data groups. A node's settings reach them only as {@link
@@ -28,6 +29,9 @@ public final class KeyspaceStateMachines {
   /** Null if all values stay in memory. */
   private final ColdTier tier;
 
+  /** Null with a tier, and outside a node. */
+  private final MemoryGuard guard;
+
   public KeyspaceStateMachines(NodeConfig config) {
     this(
         new ReplaySettings(
@@ -40,17 +44,24 @@ public final class KeyspaceStateMachines {
     this.settings = settings;
     this.commands = new Commands(table);
     this.tier = null;
+    this.guard = null;
   }
 
-  private KeyspaceStateMachines(KeyspaceStateMachines other, ColdTier tier) {
+  private KeyspaceStateMachines(KeyspaceStateMachines other, ColdTier tier, MemoryGuard guard) {
     this.settings = other.settings;
     this.commands = other.commands;
     this.tier = tier;
+    this.guard = guard;
   }
 
   /** A factory whose states move idle values to this tier's files; null for none. */
   public KeyspaceStateMachines withTier(ColdTier shared) {
-    return new KeyspaceStateMachines(this, shared);
+    return new KeyspaceStateMachines(this, shared, guard);
+  }
+
+  /** A factory whose states ask before they take more memory; null if they need not. */
+  KeyspaceStateMachines withGuard(MemoryGuard shared) {
+    return new KeyspaceStateMachines(this, tier, shared);
   }
 
   /** {@code seed}: of the index of keys; each replica may have another. */
@@ -62,6 +73,7 @@ public final class KeyspaceStateMachines {
   public KeyspaceStateMachine create(boolean slotsAtFirst, long seed) {
     Keyspace keyspace = new Keyspace(seed, settings.countsUse());
     keyspace.useTier(tier);
+    keyspace.useGuard(guard);
     return new KeyspaceStateMachine(
         table,
         commands,

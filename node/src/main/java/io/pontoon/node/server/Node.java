@@ -189,7 +189,8 @@ public final class Node implements AutoCloseable {
         ProcessMemory.processId(),
         config.get(NodeConfig.TIERING_DATA_MAX) > 0
             ? ProcessMemory::anonymousBytes
-            : ProcessMemory::residentBytes);
+            : ProcessMemory::residentBytes,
+        ProcessMemory::anonymousBytes);
   }
 
   /** The same ports, unless a setting allows faults. */

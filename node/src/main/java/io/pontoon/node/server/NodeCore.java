@@ -28,6 +28,8 @@ import io.pontoon.node.lane.ReplicaDiskSpace;
 import io.pontoon.node.lane.capacity.BufferBudget;
 import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.lane.capacity.GrowthClaims;
+import io.pontoon.node.lane.capacity.Machine;
+import io.pontoon.node.lane.capacity.MachineRoom;
 import io.pontoon.node.lane.capacity.MemoryLimit;
 import io.pontoon.node.lane.capacity.NodeFitness;
 import io.pontoon.node.lane.capacity.SnapshotMemory;
@@ -90,6 +92,9 @@ public final class NodeCore {
   /** Null without tiering. */
   private final NodeTier tier;
 
+  /** It guards nothing with tiering. */
+  private final MachineRoom room;
+
   private final SnapshotRateLimiter snapshotShare;
   private final DiskSpace diskSpace;
   private final SyncTimes syncTimes;
@@ -149,6 +154,9 @@ public final class NodeCore {
     start.users(maps.map().users());
     new StartReporter(start, ports).start(maps.map(), membership.finder(), hello());
     tier = NodeSettings.openTier(config, ports, tierLimits, this::fail);
+    room =
+        new MachineRoom(
+            tier == null ? ports.machine() : Machine.UNKNOWN, ports.clock(), this::fail);
     // First, since it deletes what is only half written: the log may need that space to begin.
     SnapshotStore snapshots =
         SnapshotStore.open(ports.disk().directory("snapshots"), NodeSettings.clusterId(config));
@@ -160,7 +168,7 @@ public final class NodeCore {
       leaderBroadcast.lanes(links.size());
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
       replicaLoader =
-          new ReplicaLoader(config, first, ports.randomness(), snapshots, tier, this::agreed);
+          new ReplicaLoader(config, first, ports.randomness(), snapshots, machines(), this::agreed);
       lanes = new Lanes(makeLanes(snapshots, links, heartbeat), ports.machine());
       openReplicas(start);
       opened = true;
@@ -185,6 +193,10 @@ public final class NodeCore {
     registerGauges();
   }
 
+  private KeyspaceStateMachines machines() {
+    return new KeyspaceStateMachines(config).withTier(tier).withGuard(tier == null ? room : null);
+  }
+
   private void openReplicas(StartProgress start) throws IOException {
     try {
       if (nodeIdentity.isMember()) {
@@ -195,6 +207,7 @@ public final class NodeCore {
           ? full.withUnread(start.unreadBytes())
           : new IOException(unreadable.getMessage(), unreadable);
     }
+    room.started();
     if (tier != null) {
       tier.starting(false);
     }
@@ -450,7 +463,8 @@ public final class NodeCore {
             config.get(NodeConfig.MEMORY_MAX),
             config.get(NodeConfig.MEMORY_POLICY),
             config.get(NodeConfig.MEMORY_SAMPLES),
-            tier);
+            tier,
+            room);
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
     NodeMeters.gauges(metrics, memory.resident());
     BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
@@ -615,6 +629,7 @@ public final class NodeCore {
   /** Takes no more connections and begins no new work. Returns false when it had stopped before. */
   public boolean stopTaking() {
     boolean healthy = !stopping.getAndSet(true);
+    room.stopWaiting();
     if (tier != null) {
       tier.stopWaiting();
     }

@@ -18,7 +18,6 @@ import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
-import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalGroup;
 import io.pontoon.node.wal.WalReplay;
@@ -51,7 +50,7 @@ final class ReplicaLoader implements ReplicaOpener {
 
   /**
    * @param first the map that the meta group begins with
-   * @param tier null without tiering
+   * @param machines makes the states of data groups
    * @param agreed is told each map that the meta group agrees on
    */
   ReplicaLoader(
@@ -59,7 +58,7 @@ final class ReplicaLoader implements ReplicaOpener {
       ClusterMap first,
       Randomness randomness,
       SnapshotStore snapshots,
-      ColdTier tier,
+      KeyspaceStateMachines machines,
       Consumer<ClusterMap> agreed) {
     this.config = config;
     this.first = first;
@@ -68,7 +67,7 @@ final class ReplicaLoader implements ReplicaOpener {
     this.snapshots = snapshots;
     this.factory = new ReplicaFactory(snapshots, NodeSettings.shard(config));
     this.agreed = agreed;
-    this.machines = new KeyspaceStateMachines(config).withTier(tier);
+    this.machines = machines;
   }
 
   @Override

@@ -154,4 +154,9 @@ public final class KeyspaceMemory {
   public boolean tidy() {
     return keyspace.arena().tidy();
   }
+
+  /** Returns the large blocks that are no longer used at once, for a lane that cannot tick. */
+  public void releaseRetired() {
+    keyspace.arena().releaseRetired();
+  }
 }

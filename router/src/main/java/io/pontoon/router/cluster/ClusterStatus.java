@@ -56,6 +56,9 @@ public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotal
   /** The reason for the silence of a node at whose address another cluster answers. */
   public static final String OTHER_CLUSTER = "member of another cluster";
 
+  /** The reason for the silence of a node without tiering whose machine is full. */
+  public static final String WAITS_FOR_MEMORY = "waits for memory";
+
   /** Before there is a map. */
   static final ClusterStatus NOBODY = new ClusterStatus(null, List.of());
 

@@ -3,6 +3,7 @@ package io.pontoon.router.cluster;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.env.Clock;
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest;
@@ -171,9 +172,9 @@ public final class ControlClient {
   }
 
   /** A lane of the node has said that it falls silent until its disk has space. */
-  void onWaitForDisk(int node) {
-    statusCollector.onWaitForDisk(node);
-    totalsCollector.onWaitForDisk(node);
+  void onWait(int node, PeerPauses.Pause pause) {
+    statusCollector.onWait(node, pause);
+    totalsCollector.onWait(node, pause);
   }
 
   /**

@@ -299,8 +299,8 @@ final class NodeLink implements PeerHandler {
 
   private void onPause(PeerPauses.Pause pause) {
     clusterClient.transfers().onPause(node, pause);
-    if (pause.waitsForDisk()) {
-      clusterClient.admin().onWaitForDisk(node);
+    if (pause.waitsForDisk() || pause.waitsForMemory()) {
+      clusterClient.admin().onWait(node, pause);
     }
   }
 

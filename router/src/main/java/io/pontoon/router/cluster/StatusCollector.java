@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.net.PeerPauses;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
@@ -30,6 +31,8 @@ final class StatusCollector {
 
   /** The nodes that have said that they wait for disk space, and have not answered since. */
   private final Set<Integer> waitingForDisk = new HashSet<>();
+
+  private final Set<Integer> waitingForMemory = new HashSet<>();
 
   private Round round;
   private Set<Integer> silentBefore = new HashSet<>();
@@ -114,6 +117,7 @@ final class StatusCollector {
   void onPart(int node, NodeStatus.Part part) {
     silentBefore.remove(node);
     waitingForDisk.remove(node);
+    waitingForMemory.remove(node);
     if (round == null || part.request() != round.id || round.silent.containsKey(node)) {
       return; // from an earlier round
     }
@@ -124,8 +128,8 @@ final class StatusCollector {
     }
   }
 
-  void onWaitForDisk(int node) {
-    waitingForDisk.add(node);
+  void onWait(int node, PeerPauses.Pause pause) {
+    (pause.waitsForDisk() ? waitingForDisk : waitingForMemory).add(node);
   }
 
   void onDown(int node) {
@@ -171,6 +175,8 @@ final class StatusCollector {
       boolean waitsForDisk = status == null && waitingForDisk.contains(node.id());
       if (waitsForDisk) {
         silence = "waits for disk space";
+      } else if (status == null && waitingForMemory.contains(node.id())) {
+        silence = ClusterStatus.WAITS_FOR_MEMORY;
       }
       boolean connected = status != null || !ended.silent.containsKey(node.id());
       answers.add(new ClusterStatus.Answer(node, status, silence, connected, waitsForDisk));

@@ -20,6 +20,12 @@ public final class Diagnosis {
         waiting,
         "memory and disk of {} are both full, so its replicas wait; free space there, or enlarge"
             + " the disk");
+    findings.add(
+        Problem.MEMORY_FULL,
+        Severity.CRITICAL,
+        facts.nodesWaitingForMemory(),
+        "the machine or container of {} is full, so its replicas wait; restart it with more"
+            + " memory");
     if (facts.nodes().findAny().isEmpty()) {
       findings.add(
           Problem.CLUSTER_DOWN,

@@ -86,6 +86,14 @@ public record HealthFacts(
         .reduce(own.lastBackup(), Math::max);
   }
 
+  /** The names of the nodes that are silent because a lane waits for memory. */
+  List<String> nodesWaitingForMemory() {
+    return cluster.nodes().stream()
+        .filter(answer -> answer.silence().equals(ClusterStatus.WAITS_FOR_MEMORY))
+        .map(answer -> nodeName(answer.node().id()))
+        .toList();
+  }
+
   /** The names of the nodes that are silent because a lane waits for disk space. */
   List<String> nodesWaitingForDisk() {
     return cluster.nodes().stream()

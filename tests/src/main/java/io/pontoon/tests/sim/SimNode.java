@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** A machine with a disk that runs a node. */
@@ -118,7 +119,12 @@ public final class SimNode extends SimProcess {
 
   /** From its next start on, it knows that its machine has so much memory. */
   public void machineBytes(long bytes) {
-    machine = new Machine(bytes, 0, () -> 0);
+    machineBytes(bytes, () -> 0);
+  }
+
+  /** The same, on a system that tells how much of that memory the process takes. */
+  public void machineBytes(long bytes, LongSupplier taken) {
+    machine = new Machine(bytes, 0, taken, taken);
   }
 
   /** Its operator restarts it with other settings. */

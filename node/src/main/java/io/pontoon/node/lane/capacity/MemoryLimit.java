@@ -39,6 +39,9 @@ public final class MemoryLimit {
   /** Null without tiering. */
   private final NodeTier tier;
 
+  /** Null outside a node. */
+  private final MachineRoom room;
+
   private final GroupSizes sizes;
   private final SizeLimits sizeLimits;
   private final ResidentMemory resident;
@@ -52,13 +55,15 @@ public final class MemoryLimit {
 
   /** {@code max} in bytes, 0 for none; {@code samples}: see {@link Eviction}. */
   public MemoryLimit(int node, long max, EvictionPolicy policy, int samples) {
-    this(node, max, policy, samples, null);
+    this(node, max, policy, samples, null, null);
   }
 
-  public MemoryLimit(int node, long max, EvictionPolicy policy, int samples, NodeTier tier) {
+  public MemoryLimit(
+      int node, long max, EvictionPolicy policy, int samples, NodeTier tier, MachineRoom room) {
     this.node = node;
     this.memoryMax = max;
     this.tier = tier;
+    this.room = room;
     this.resident = new ResidentMemory(max);
     this.sizes = new GroupSizes(node);
     this.own = new Terms(0, policy, samples);
@@ -69,6 +74,15 @@ public final class MemoryLimit {
   /** Null without tiering. */
   public NodeTier tier() {
     return tier;
+  }
+
+  public MachineRoom room() {
+    return room;
+  }
+
+  /** Whether some lane waits until the machine has memory. */
+  boolean hasWaiters() {
+    return room != null && room.hasWaiters();
   }
 
   /** The node's own bound on its data: {@code memory.max}, or with tiering its capacity. */

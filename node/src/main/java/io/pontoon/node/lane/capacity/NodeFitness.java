@@ -129,6 +129,7 @@ public final class NodeFitness {
     NodeTier tier = memory.tier();
     boolean isFull = !disk.takesCommands(0, 0) || (tier != null && tier.hasWaiters());
     int troubles = (isFull ? Fitness.DISK_FULL : 0) | memoryTroubles();
+    troubles |= memory.hasWaiters() ? Fitness.MEMORY_FULL | Fitness.BEHIND : 0;
     troubles |= isCold ? Fitness.COLD : 0;
     for (int ofLane : indexing.values()) {
       troubles |= ofLane;

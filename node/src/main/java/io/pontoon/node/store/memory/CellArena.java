@@ -3,6 +3,7 @@ package io.pontoon.node.store.memory;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * Cells of memory outside the heap, named by references of {@link #REF_BITS} bits; 0 names none.
@@ -84,6 +85,18 @@ public final class CellArena {
     overflowingMin = valueMin;
     mapped = longer;
     mappedMin = longerMin;
+  }
+
+  /** Sets who is told of memory before it is taken from the system, and may wait for it. */
+  public void beforeGrowth(LongConsumer listener) {
+    slabs.memory.beforeGrowth = listener;
+  }
+
+  /** Gives back the large blocks that {@link #tidy} has yet to free; even within an allocation. */
+  public void releaseRetired() {
+    while (largeRetired.size() > 0) {
+      release(largeRetired.pop());
+    }
   }
 
   /** Sets the {@link #usedBytes} above which cells overflow. Those are not counted as used. */
@@ -193,6 +206,7 @@ public final class CellArena {
   public void stretch(long ref, long bytes) {
     int id = (int) ref;
     long wanted = wholePages(bytes);
+    slabs.memory.beforeGrowth.accept(wanted - largeBytes[id]);
     if (isBlock(ref)) {
       NativeBytes.Block block = lent.isEmpty() ? null : lent.get(id);
       long base = block == null ? largeAddress[id] : block.address;
@@ -308,9 +322,7 @@ public final class CellArena {
   /** Gives all memory back. Nothing may be called afterwards but this again. */
   public void close() {
     clear();
-    while (largeRetired.size() > 0) {
-      release(largeRetired.pop());
-    }
+    releaseRetired();
     slabs.memory.close();
     runs.close();
     // A later access then throws, instead of reading memory that may belong to another keyspace.
@@ -338,6 +350,7 @@ public final class CellArena {
   private long allocateLarge(long bytes) {
     long rounded = wholePages(bytes);
     assert offered == null || rounded > PageRuns.MAX;
+    slabs.memory.beforeGrowth.accept(offered == null ? rounded : 0);
     long address =
         offered != null
             ? offeredAt

@@ -3,6 +3,7 @@ package io.pontoon.node.store.memory;
 import static io.pontoon.node.store.memory.NativeMemory.PAGE;
 
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,6 +43,9 @@ final class SlabMemory {
    */
   private int fresh = SLABS_OF_CHUNK;
 
+  /** Is told before a slab is taken that is not resident. */
+  LongConsumer beforeGrowth = _ -> {};
+
   /** An exclusive upper bound on the slab numbers. */
   int end() {
     return chunkCount * SLABS_OF_CHUNK;
@@ -63,6 +67,7 @@ final class SlabMemory {
     if (warm.size() > 0) {
       return warm.pop();
     }
+    beforeGrowth.accept(SLAB);
     if (cold.size() > 0) {
       int slab = cold.pop();
       int chunk = slab / SLABS_OF_CHUNK;

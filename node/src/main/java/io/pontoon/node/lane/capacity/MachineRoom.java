@@ -1,0 +1,128 @@
+package io.pontoon.node.lane.capacity;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.node.lane.tier.NoRoomException;
+import io.pontoon.node.store.cold.ColdTier;
+import io.pontoon.node.store.cold.MemoryGuard;
+import io.pontoon.node.store.memory.ColdReadError;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The memory that the machine has left for a node without tiering. Leaders respect the room of live
+ * replicas only, so one that catches up may be told to store more than fits. The kernel's figure
+ * decides, since an estimate would stop nodes that have room. Thread-safe.
+ */
+@NullMarked
+public final class MachineRoom implements MemoryGuard {
+  private static final Logger log = LoggerFactory.getLogger(MachineRoom.class);
+
+  private static final long MARGIN_MIN = 24 << 20;
+  private static final long MARGIN_MAX = 256 << 20;
+  private static final long PAUSE_NANOS = 100_000_000;
+
+  /** The kernel counts a large block only once it is written, which takes up to this long. */
+  private static final long WRITTEN_NANOS = 1_000_000_000;
+
+  private final Machine machine;
+  private final Clock clock;
+  private final Consumer<Exception> fatal;
+
+  /** What is left for the kernel's own needs, and for growth between two measurements. */
+  private final long margin;
+
+  private final AtomicInteger waiters = new AtomicInteger();
+  private volatile boolean isStarting = true;
+  private volatile boolean isStopping;
+
+  /** What may be taken before the next measurement. */
+  private long credit;
+
+  /** The last large block of each keyspace that has taken one lately. */
+  private final Map<Object, Block> unwritten = new HashMap<>();
+
+  private record Block(long bytes, long takenAt) {}
+
+  public MachineRoom(Machine machine, Clock clock, Consumer<Exception> fatal) {
+    this.machine = machine;
+    this.clock = clock;
+    this.fatal = fatal;
+    this.margin = Math.clamp(machine.bytes() / 64, MARGIN_MIN, MARGIN_MAX);
+  }
+
+  /** Called when the node has read its data directory. */
+  public void started() {
+    isStarting = false;
+  }
+
+  /** Ends all waits with an error, so that the lanes can stop. */
+  public void stopWaiting() {
+    isStopping = true;
+  }
+
+  public boolean hasWaiters() {
+    return waiters.get() > 0;
+  }
+
+  private long free() {
+    long used = machine.bytes() == 0 ? 0 : machine.anonymousBytes().getAsLong();
+    return used == 0 ? Long.MAX_VALUE / 2 : machine.bytes() - margin - used;
+  }
+
+  /** What so many bytes of a snapshot lack. It must leave some room, so that no lane waits. */
+  public long missingForSnapshot(long bytes) {
+    return Math.max(0, bytes + margin / 2 - free());
+  }
+
+  @Override
+  public synchronized boolean take(Object keyspace, long bytes) {
+    if (bytes <= credit) {
+      credit -= bytes;
+      return true;
+    }
+    long now = clock.monotonicNanos();
+    unwritten.remove(keyspace);
+    unwritten.values().removeIf(block -> now - block.takenAt > WRITTEN_NANOS);
+    long left = free() - bytes - unwritten.values().stream().mapToLong(Block::bytes).sum();
+    credit = Math.clamp(left, 0, margin / 4);
+    if (left >= 0 && bytes > margin / 4) {
+      unwritten.put(keyspace, new Block(bytes, now));
+    }
+    return left >= 0;
+  }
+
+  @Override
+  public void awaitRoom(Object keyspace, long bytes, ColdTier.@Nullable Waiter waiter) {
+    if (waiter == null && !isStarting) {
+      return;
+    }
+    // Blocks that are written by now count twice for a moment, which is no lack of room.
+    while (bytes <= free()) {
+      if (take(keyspace, bytes) || !clock.pause(PAUSE_NANOS)) {
+        return;
+      }
+    }
+    NoRoomException full = NoRoomException.inMemory(machine.bytes(), Math.max(1, bytes - free()));
+    if (isStarting || waiter == null) {
+      throw new ColdReadError(full);
+    }
+    log.error("a lane waits, and hands its groups to other nodes: {}", full.getMessage());
+    waiters.incrementAndGet();
+    waiter.beginsWait();
+    while (!take(keyspace, bytes)) {
+      if (isStopping || !clock.pause(PAUSE_NANOS)) {
+        fatal.accept(full);
+        throw new ColdReadError(full);
+      }
+    }
+    waiters.decrementAndGet();
+    waiter.endsWait();
+    log.info("the lane goes on: the machine has memory again");
+  }
+}

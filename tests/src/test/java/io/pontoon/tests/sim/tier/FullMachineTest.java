@@ -1,0 +1,93 @@
+package io.pontoon.tests.sim.tier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.tests.sim.SimNode;
+import io.pontoon.tests.sim.SimProcess.End;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** A node without tiering whose machine has less memory left than its leader has assumed. */
+@NullMarked
+final class FullMachineTest extends TierScenario {
+  private static final long MACHINE_BYTES = 1L << 30;
+  private static final int ELECTION_MILLIS = 5_000;
+
+  private long takenBytes = 1;
+  private Supplier<String> padding = () -> "not sent";
+  private Supplier<String> write = () -> "not sent";
+  private Supplier<String> info = () -> "not sent";
+
+  private void startWithoutTiering() {
+    startTiered(
+        1,
+        config ->
+            config
+                .with(NodeConfig.MEMORY_MAX, 0L)
+                .with(NodeConfig.TIERING_DATA_MAX, 0L)
+                .with(NodeConfig.RAFT_ELECTION_TIMEOUT, ELECTION_MILLIS));
+  }
+
+  /** The world does not return from {@code pass} during the wait, so the steps are its events. */
+  @Test
+  void aLaneWaitsHandsOverAndSaysWhy() {
+    startWithoutTiering();
+    SimNode[] full = {null};
+    for (SimNode node : world.nodes()) {
+      node.machineBytes(MACHINE_BYTES, () -> node.equals(full[0]) ? takenBytes : 1);
+      node.restartWith(config -> config);
+    }
+    pass(4 * ELECTION_MILLIS * MILLI);
+    check("SET first 1", "+OK");
+    full[0] = leader(1);
+    Object process = full[0].processRun();
+
+    world.allowPauses();
+    takenBytes = MACHINE_BYTES - (30 << 20);
+    padding = ask(router(2), "SETRANGE padded 20000000 x", null);
+    world.after(SECOND, () -> write = ask(router(1), "APPEND padded y", null));
+    world.after(2 * SECOND, () -> assertEquals(":20000002", write.get()));
+    world.after(20 * SECOND, () -> info = ask(router(2), "INFO default health", null));
+    world.after(30 * SECOND, () -> takenBytes = 1);
+    pass(60 * SECOND);
+
+    String text = String.valueOf(info.get());
+    assertTrue(text.contains("node" + full[0].id() + "=waits for memory"), text);
+    assertTrue(text.matches("(?s).*health_problem.*MemoryFull.*so its replicas wait.*"), text);
+    assertSame(process, full[0].processRun());
+    assertEquals(":20000001", padding.get());
+    assertFalse(call("INFO default health").contains("for memory"));
+    world.watch().checkEqual();
+  }
+
+  @Test
+  void aSnapshotWaitsUntilItFits() {
+    startWithoutTiering();
+    pass(4 * ELECTION_MILLIS * MILLI);
+    SimNode behind =
+        world.nodes().stream().filter(node -> node != leader(1)).findFirst().orElseThrow();
+    takenBytes = MACHINE_BYTES - (40 << 20);
+    behind.machineBytes(MACHINE_BYTES, () -> takenBytes);
+    behind.downFor(60 * SECOND);
+    behind.die(End.KILLED);
+    for (int round = 0; round < 3; round++) {
+      write(0, KEYS);
+    }
+    awaitLong("the restart", () -> behind.core() != null);
+
+    pass(20 * SECOND);
+    assertTrue(usedBytes(behind) < DATA_BYTES / 2, usedBytes(behind) + " bytes");
+    takenBytes = 1;
+    awaitLong("the snapshot", () -> usedBytes(behind) >= DATA_BYTES);
+    world.watch().checkEqual();
+  }
+
+  private static long usedBytes(SimNode node) {
+    return node.core().lanes().all().getFirst().parts().memory().usedBytes();
+  }
+}

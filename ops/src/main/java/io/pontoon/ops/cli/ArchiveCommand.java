@@ -26,6 +26,7 @@ import io.pontoon.ops.backup.ScratchTier;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
+import io.pontoon.ops.disk.ScratchDisk;
 import io.pontoon.ops.objectstore.ArchiveOptions;
 import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.Sealer;
@@ -346,7 +347,7 @@ final class ArchiveCommand implements Runnable {
       if (replays && check.problems().isEmpty()) {
         Path temporary = TempDirectory.choose(tempDirectory);
         try (Scratch scratch = new Scratch(temporary);
-            Disk disk = Disk.lock(scratch.resolve("logs"))) {
+            Disk disk = ScratchDisk.lock(scratch.resolve("logs"))) {
           ScratchTier.run(
               temporary,
               MemoryFit.ofTool(),

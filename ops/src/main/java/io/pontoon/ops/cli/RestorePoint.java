@@ -14,6 +14,7 @@ import io.pontoon.ops.archive.restore.Replay;
 import io.pontoon.ops.archive.restore.Restore;
 import io.pontoon.ops.backup.DumpFile;
 import io.pontoon.ops.backup.Scratch;
+import io.pontoon.ops.disk.ScratchDisk;
 import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.Sealer;
 import java.io.IOException;
@@ -133,7 +134,7 @@ final class RestorePoint {
       Consumer<String> progress,
       PrintWriter out)
       throws IOException {
-    try (Disk disk = Disk.lock(scratch.resolve(LOGS))) {
+    try (Disk disk = ScratchDisk.lock(scratch.resolve(LOGS))) {
       Restore restore = new Restore(catalog, disk, tier, progress);
       try (Replay replay =
           flush == null ? restore.at(time(), acceptsLoss) : beforeFlush(restore, flush, catalog)) {

@@ -2,6 +2,7 @@ package io.pontoon.ops.objectstore;
 
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.ops.disk.AnnouncedReserves;
 import io.pontoon.ops.objectstore.S3Failures.Action;
 import io.pontoon.ops.objectstore.StoreException.Kind;
 import java.io.IOException;
@@ -159,6 +160,7 @@ public final class S3Files implements AutoCloseable {
           throw new StoreException(
               Kind.UNAVAILABLE, store.url(name) + " changed while it was read; try again", null);
         }
+        AnnouncedReserves.OF_HOST.check(file.toAbsolutePath().resolveSibling(""), part.length);
         out.write(part);
       }
     }

@@ -27,14 +27,11 @@ final class NodeReserves implements DiskReserve {
   private static final Logger log = LoggerFactory.getLogger(NodeReserves.class);
   private static final long PERIOD_NANOS = 1_000_000_000;
 
-  /** Reserves are announced in whole steps, so that a node rarely rewrites its file. */
+  /** Reserves are rounded up, since they may grow between two announcements. */
   private static final long STEP_BYTES = 1 << 20;
 
   private final Map<Node, NodeConfig> nodes = new ConcurrentHashMap<>();
   private final AtomicBoolean isAnnouncing = new AtomicBoolean();
-
-  /** Owned by the announcing thread. */
-  private Map<Long, Long> announced = Map.of();
 
   private NodeReserves() {}
 
@@ -57,38 +54,39 @@ final class NodeReserves implements DiskReserve {
   }
 
   private void announce() {
-    Map<Long, Long> reserves = byVolume();
+    Map<Path, Long> reserves = byDirectory();
     reserves.replaceAll((_, bytes) -> Math.ceilDiv(bytes, STEP_BYTES) * STEP_BYTES);
     try {
-      if (!reserves.equals(announced)) {
-        AnnouncedReserves.OF_HOST.announce(reserves);
-        announced = reserves;
-      }
+      AnnouncedReserves.OF_HOST.announce(reserves);
     } catch (IOException failed) {
       log.debug("other processes cannot learn of the disk reserve: {}", ErrorText.of(failed));
     }
   }
 
-  /** Each node compares the whole free space with its own reserve, so the largest one decides. */
-  private Map<Long, Long> byVolume() {
-    Map<Long, Long> reserves = new HashMap<>();
+  private Map<Path, Long> byDirectory() {
+    Map<Path, Long> reserves = new HashMap<>();
     nodes.forEach(
         (node, config) -> {
-          long data = AnnouncedReserves.volumeOf(config.get(NodeConfig.DATA_DIR));
-          long cold = AnnouncedReserves.volumeOf(config.get(NodeConfig.TIERING_DIR));
-          reserves.merge(data, node.reservedBytes(), Math::max);
-          if (cold != data) {
+          Path data = config.get(NodeConfig.DATA_DIR);
+          Path cold = config.get(NodeConfig.TIERING_DIR);
+          reserves.put(data, node.reservedBytes());
+          if (AnnouncedReserves.volumeOf(cold) != AnnouncedReserves.volumeOf(data)) {
             reserves.merge(cold, node.reservedColdBytes(), Math::max);
           }
         });
-    reserves.remove(0L);
+    reserves
+        .entrySet()
+        .removeIf(each -> each.getValue() == 0 || AnnouncedReserves.volumeOf(each.getKey()) == 0);
     return reserves;
   }
 
+  /** Each node compares the whole free space with its own reserve, so the largest one decides. */
   @Override
   public long bytesAt(Path directory) {
-    return Math.max(
-        byVolume().getOrDefault(AnnouncedReserves.volumeOf(directory), 0L),
-        AnnouncedReserves.OF_HOST.bytesAt(directory));
+    long volume = AnnouncedReserves.volumeOf(directory);
+    return byDirectory().entrySet().stream()
+        .filter(each -> AnnouncedReserves.volumeOf(each.getKey()) == volume)
+        .mapToLong(Map.Entry::getValue)
+        .reduce(AnnouncedReserves.OF_HOST.bytesAt(directory), Math::max);
   }
 }

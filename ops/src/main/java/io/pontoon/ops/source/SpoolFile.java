@@ -2,6 +2,8 @@ package io.pontoon.ops.source;
 
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.rdb.RdbInput;
+import io.pontoon.ops.disk.AnnouncedReserves;
+import io.pontoon.ops.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,11 +18,23 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SpoolFile implements AutoCloseable {
+  /** Small appends share one look at the free space. */
+  private static final int CHECKED_BYTES = 256 << 10;
+
   private final Path directory;
+  private final DiskReserve reserve;
   private final FileChannel channel;
   private volatile long length;
 
+  /** The length up to which the file is known to fit beside the reserve. */
+  private long checkedLength;
+
   public SpoolFile(Path directory) {
+    this(directory, AnnouncedReserves.OF_HOST);
+  }
+
+  SpoolFile(Path directory, DiskReserve reserve) {
+    this.reserve = reserve;
     this.directory = directory;
     try {
       channel =
@@ -42,6 +56,10 @@ public final class SpoolFile implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, count);
     long end = length + count; // only one thread appends
     try {
+      if (end > checkedLength) {
+        reserve.check(directory, (long) count + CHECKED_BYTES);
+        checkedLength = end + CHECKED_BYTES;
+      }
       while (buffer.hasRemaining()) {
         channel.write(buffer, end - buffer.remaining());
       }

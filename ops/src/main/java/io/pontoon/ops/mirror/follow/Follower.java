@@ -14,6 +14,7 @@ import io.pontoon.ops.archive.LogObject;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.archive.restore.BaseFiles;
+import io.pontoon.ops.disk.ScratchDisk;
 import io.pontoon.ops.mirror.BatchSink;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.MirrorState;
@@ -98,7 +99,7 @@ public final class Follower implements MirrorState {
         profile,
         memoryLimitBytes,
         Runtime.getRuntime().maxMemory() / 8,
-        () -> Disk.lock(tempDir.resolve("replay")),
+        () -> ScratchDisk.lock(tempDir.resolve("replay")),
         progress);
   }
 

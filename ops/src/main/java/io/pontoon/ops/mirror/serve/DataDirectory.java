@@ -4,6 +4,7 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.backup.BackupDirectory;
+import io.pontoon.ops.disk.ScratchDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +37,7 @@ final class DataDirectory implements AutoCloseable {
 
   static DataDirectory lock(Path path) throws StartupException {
     try {
-      return new DataDirectory(path, Disk.lock(path));
+      return new DataDirectory(path, ScratchDisk.lock(path));
     } catch (Disk.DirectoryLockedException locked) {
       throw StartupException.storage(
           "data-dir: " + path + " is locked by another process; give each its own", locked);

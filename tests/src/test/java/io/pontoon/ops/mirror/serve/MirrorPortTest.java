@@ -233,6 +233,18 @@ class MirrorPortTest {
   }
 
   @Test
+  void theBacklogLeavesTheReserveOfANode() throws Exception {
+    start(Map.of());
+    RespConnection follower = rig.follower();
+    rig.reservedBytes = rig.directory.toFile().getTotalSpace();
+    rig.state.set("a", "1");
+    rig.awaitMetric(MetricName.MIRROR_DISK_FULL, 1);
+    assertTrue(rig.info("mirror_disk_error").contains("that the node reserves"));
+    rig.reservedBytes = 0;
+    assertBatch(follower, "a", "1");
+  }
+
+  @Test
   void aSlowFollowerFallsOutOfTheBacklogAlone() throws Exception {
     start(Map.of("mirror.backlog-max", "1mb"));
     rig.follower();

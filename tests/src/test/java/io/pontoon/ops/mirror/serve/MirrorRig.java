@@ -11,6 +11,7 @@ import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.disk.ScratchDisk;
 import io.pontoon.tests.harness.Await;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -31,6 +32,7 @@ final class MirrorRig implements AutoCloseable {
   final Path directory;
   final Mirror mirror;
   volatile boolean isDiskFull;
+  volatile long reservedBytes;
 
   private final List<RespConnection> clients = new ArrayList<>();
   private boolean isStopped;
@@ -49,7 +51,10 @@ final class MirrorRig implements AutoCloseable {
         new Mirror(
             options,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            new DataDirectory(directory, filling(Disk.class, Disk.lock(directory))),
+            new DataDirectory(
+                directory,
+                new ScratchDisk(
+                    filling(Disk.class, Disk.lock(directory)), directory, _ -> reservedBytes)),
             (_, progress) -> {
               progress.accept("half of the base");
               return state;

@@ -104,7 +104,7 @@ final class Connections implements RouterLoop.Front {
     leaving.removeIf(ClientConnection::hasLeft);
     if (loop.clients().unsentBytes() > loop.limits().unsentBytes()) {
       disconnectLargest();
-    } else if (loop.clusterClient().large().isStarved()) {
+    } else if (loop.clusterClient().large().isStarved(now)) {
       disconnectStuck(now);
     }
   }
@@ -215,13 +215,16 @@ final class Connections implements RouterLoop.Front {
    */
   private void disconnectStuck(long now) {
     long step = loop.limits().unsentBytes() / 8;
-    if (loop.clients().unsentBytes() <= step) {
-      return;
-    }
+    boolean isMuch = loop.clients().unsentBytes() > step;
     long freed = 0;
     for (ClientConnection each : List.copyOf(connections)) {
-      if (freed <= step && each.output().isStuck(now) && !each.client().state().noEvict) {
-        freed += each.output().count();
+      ClientOutput output = each.output();
+      if (output.isStuck(now)
+          && freed <= step
+          && (isMuch || output.hasLongReply())
+          && !each.client().state().noEvict) {
+        freed += output.unsent();
+        loop.clusterClient().transfers().onStuckClient();
         loop.counters().evictedClients().increment();
         each.client()
             .disconnect("it does not read its replies, and other clients wait for their memory");

@@ -1,11 +1,14 @@
 package io.pontoon.tests.tiering;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +37,7 @@ final class CopiesInContainerTest {
       cluster.heal();
       try (RespConnection client = RespConnection.open(cluster.port())) {
         IntStream.range(0, 200).forEach(_ -> client.call("RPUSH", "{q}", VALUE));
+        long keys = client.call("DBSIZE").number();
 
         client.call("MULTI");
         IntStream.range(0, 40).forEach(i -> client.call("COPY", "{q}", "{q}" + i));
@@ -41,7 +45,11 @@ final class CopiesInContainerTest {
         assertRefused(client.call("EVAL", COPIES, "1", "{q}", "40", "script").text());
         client.call("MULTI");
         IntStream.range(0, 10).forEach(i -> client.call("EVAL", COPIES, "1", "{q}", "4", i + ":"));
-        assertRefused(client.call("EXEC").text());
+        Reply block = client.call("EXEC");
+        // A block that the router plans gives each script its own error.
+        (block.isError() ? List.of(block) : block.parts())
+            .forEach(each -> assertRefused(each.text()));
+        assertEquals(keys, client.call("DBSIZE").number());
 
         assertFalse(client.call("EVAL", COPIES, "1", "{q}", "4", "fits").isError());
       }

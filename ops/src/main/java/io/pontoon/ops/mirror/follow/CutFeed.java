@@ -2,6 +2,7 @@ package io.pontoon.ops.mirror.follow;
 
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.LogHeader;
 import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.LogObject;
@@ -52,6 +53,16 @@ final class CutFeed implements AutoCloseable {
   /** The sequence number of the last object that was read without a fault. */
   long sequence() {
     return sequence;
+  }
+
+  /**
+   * Whether the base lies beyond what was read. A later range may reuse sequence numbers, if the
+   * last objects of the previous archiver were stored late.
+   */
+  boolean precedes(Base base) {
+    LogName anchor = LogName.parse(base.manifest().anchor());
+    return base.name().sequence() > sequence
+        || (anchor != null && anchor.range() > poller.last().range());
   }
 
   /** The error for a {@link Step#HOLE}. */

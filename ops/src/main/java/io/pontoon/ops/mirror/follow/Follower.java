@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +124,9 @@ public final class Follower implements MirrorState {
   public boolean advance(BatchSink sink) throws IOException {
     try {
       boolean hasWorked =
-          load != null ? load(load) : feed != null ? follow(feed, sink) : awaitBase(0, sink);
+          load != null
+              ? load(load)
+              : feed != null ? follow(feed, sink) : awaitBase(_ -> true, sink);
       idlePolls = hasWorked ? 0 : idlePolls + 1;
       return hasWorked;
     } catch (StoreException failed) {
@@ -138,13 +141,13 @@ public final class Follower implements MirrorState {
     return idlePolls % RARE_POLLS == RARE_POLLS - 1;
   }
 
-  /** Begins to load a base whose anchor is at least {@code from}, once there is one. */
-  private boolean awaitBase(long from, BatchSink sink) throws IOException {
+  /** Begins to load a base that {@code isNew} accepts, once there is one. */
+  private boolean awaitBase(Predicate<Base> isNew, BatchSink sink) throws IOException {
     if (uselessBases != null && !isRarePoll()) {
       return false;
     }
     List<BaseName> bases = timeline.finishedBases();
-    if (!bases.equals(uselessBases) && reload(from, "the archive has a gap", sink)) {
+    if (!bases.equals(uselessBases) && reload(isNew, "the archive has a gap", sink)) {
       return true;
     }
     if (uselessBases == null) {
@@ -154,14 +157,9 @@ public final class Follower implements MirrorState {
     return false;
   }
 
-  /**
-   * Begins to load a base whose anchor is at least {@code from}. Returns false if there is none.
-   */
-  private boolean reload(long from, String reason, BatchSink sink) throws IOException {
-    List<Base> bases =
-        BaseLoad.candidates(timeline).stream()
-            .filter(base -> base.name().sequence() >= from)
-            .toList();
+  /** Begins to load a base that {@code isNew} accepts. Returns false if there is none. */
+  private boolean reload(Predicate<Base> isNew, String reason, BatchSink sink) throws IOException {
+    List<Base> bases = BaseLoad.candidates(timeline).stream().filter(isNew).toList();
     if (bases.isEmpty()) {
       return false;
     }
@@ -236,7 +234,7 @@ public final class Follower implements MirrorState {
       }
       case END -> onEnd(sink);
       case HOLE -> false;
-      case GAP -> awaitBase(log.sequence() + 1, sink);
+      case GAP -> awaitBase(log::precedes, sink);
       case RELOAD -> {
         reloadedAfter = log.sequence();
         if (isReady) {
@@ -251,7 +249,10 @@ public final class Follower implements MirrorState {
   /** Continues from a base after a damaged object, or fails if there is none. */
   private boolean recover(long from, IOException damage, BatchSink sink) throws IOException {
     try {
-      if (reload(from, ErrorText.of(damage).replaceFirst("; .*", ""), sink)) {
+      if (reload(
+          base -> base.name().sequence() >= from,
+          ErrorText.of(damage).replaceFirst("; .*", ""),
+          sink)) {
         return true;
       }
     } catch (StoreException outage) {

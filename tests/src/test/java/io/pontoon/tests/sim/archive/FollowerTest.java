@@ -573,6 +573,25 @@ final class FollowerTest {
     assertTrue(cut().startsWith("reset: the log does not continue"));
   }
 
+  /** The next archiver has not seen the last object of the one before, and reuses its number. */
+  @Test
+  void aRangeThatBeginsWithARivalIsFollowed() throws IOException {
+    archive = new WrittenArchive();
+    archive.base();
+    LogName before = archive.last;
+    byte[] hash = archive.lastHash;
+    archive.store(true);
+    start(FollowerProfile.PONTOON, 1 << 30, 1 << 20);
+    archive.last = before;
+    archive.lastHash = hash;
+    archive.run = "2".repeat(16);
+    archive.range++;
+    archive.store(true);
+    archive.base();
+    archive.write(1, "set " + one + " later");
+    assertEquals("reset: the archive has a gap", cut());
+  }
+
   @Test
   void aBranchStopsTheMirror() throws IOException {
     beginRival();

@@ -345,10 +345,11 @@ public final class LogPayload {
       return buffer.length - FIRST_BYTES;
     }
 
-    /** Frees the buffer, unless it holds sections. */
+    /** Frees the unused part of the buffer. A leader may add a section before every such call. */
     public void shrink() {
-      if (isEmpty() && grownBytes() > 0) {
-        buffer = new byte[FIRST_BYTES];
+      int needed = Math.max(FIRST_BYTES, length);
+      if (isEmpty() ? buffer.length > needed : buffer.length / 2 > needed) {
+        buffer = Arrays.copyOf(buffer, needed);
       }
     }
 

@@ -261,9 +261,9 @@ public sealed interface Signal
   record WatchesFailed(List<Long> watches) implements Signal {
     @Override
     public byte[] reply() {
-      ByteBuffer to = Marker.WATCHES_FAILED.begin(Long.BYTES * watches.size());
-      watches.forEach(to::putLong);
-      return to.array();
+      ByteBuffer ids = ByteBuffer.allocate(Long.BYTES * watches.size());
+      watches.forEach(ids::putLong);
+      return Marker.WATCHES_FAILED.begin(ids.capacity()).put(ids.array()).array();
     }
   }
 

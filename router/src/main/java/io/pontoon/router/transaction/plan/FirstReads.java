@@ -5,7 +5,6 @@ import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -27,7 +26,7 @@ final class FirstReads {
   private final RecentValues values;
   private final RecentValues.Replay replay;
   private final Predicate<Call> isAtHand;
-  private final Map<Call, byte[]> guesses = new IdentityHashMap<>();
+  private final IdentityHashMap<Call, byte[]> guesses = new IdentityHashMap<>();
 
   /** The keys that must exist if the guesses are right. */
   private final Set<ByteBuffer> existing = new HashSet<>();

@@ -47,6 +47,12 @@ final class Proposals {
   /** A slot migration delays an entry at most this long, which is well within routers' timeouts. */
   private static final long THROTTLE_NANOS = 250_000_000;
 
+  /** Large entries overlap up to the bytes of so many full ones, which the default log can hold. */
+  private static final int OVERLAPPING_ENTRIES = 5;
+
+  /** In shorter rounds, two large entries already carry what the processors can apply. */
+  private static final long DISTANT_NANOS = 20_000_000;
+
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
   private final LogPayload.Builder builder = new LogPayload.Builder();
@@ -96,7 +102,7 @@ final class Proposals {
    * this one. {@code waitsSince}: by the clock of the lane's timer.
    */
   private record UnderWay(
-      long index, long term, long since, long waitsSince, BatchOrigin[] origins) {}
+      long index, long term, int bytes, long since, long waitsSince, BatchOrigin[] origins) {}
 
   /** {@code seeds} draws one seed for each entry. */
   Proposals(
@@ -135,7 +141,7 @@ final class Proposals {
     return (long) builder.grownBytes() + reads.grownBytes();
   }
 
-  /** Frees the buffers that hold no commands. */
+  /** Frees the parts of the buffers that hold no commands. */
   void shrink() {
     builder.shrink();
     reads.shrink();
@@ -323,12 +329,19 @@ final class Proposals {
         && !awaitsRoom();
   }
 
-  /** While replication is slow, small entries are spread over a round instead of waiting for it. */
+  /** While replication is slow, entries are spread over a round instead of waiting for it. */
   private boolean mayOverlap() {
     return round.isSlow()
         && underWay.size() < RoundTime.PARTS
-        && length() <= config.entryBytes()
-        && replica.now() - proposedAt >= round.spacingNanos();
+        && replica.now() - proposedAt >= round.spacingNanos()
+        && (length() <= config.entryBytes() || fitsBesideOthers());
+  }
+
+  /** A bulk load arrives in bursts, so its entries can be large although few bytes are pending. */
+  private boolean fitsBesideOthers() {
+    long bytes = length() + underWay.stream().mapToLong(UnderWay::bytes).sum();
+    return round.shortestNanos() >= DISTANT_NANOS
+        && bytes <= (long) OVERLAPPING_ENTRIES * config.entryBytes();
   }
 
   /**
@@ -428,7 +441,9 @@ final class Proposals {
     replica.runs().proposed();
     if (raft.lastIndex() == last + 1) {
       long term = replica.softState().term();
-      underWay.add(new UnderWay(last + 1, term, replica.now(), host.timer().waitingNanos(), taken));
+      underWay.add(
+          new UnderWay(
+              last + 1, term, payload.length, replica.now(), host.timer().waitingNanos(), taken));
       host.meters().proposals().increment();
       EarlyWatches.confirm(replica, taken);
     } else {

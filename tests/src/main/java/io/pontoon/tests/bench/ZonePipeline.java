@@ -23,7 +23,8 @@ final class ZonePipeline {
           one long pipeline of SETs with a delay between the zones, against the same without one
           Needs root, gcc and iproute2. The client and its router are in another zone than the
           leaders. Each round measures for --seconds without a delay, and again with a round trip of
-          --delay ms. The pipeline runs for --warm-up seconds before the first round.
+          --delay ms. The pipeline runs for --warm-up seconds before the first round. Set
+          net.ipv4.tcp_congestion_control to cubic: BBR can stall when the delay changes.
           """,
           ZonePipeline::measure);
 

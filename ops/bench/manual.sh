@@ -29,14 +29,13 @@ measure_section() {
     single-commands)
       measure ops/bench/run figures
       measure ops/bench/run figures --set wal.fsync=everysec
-      measure ops/bench/run durable-writes --redis "$(redis)"
       ;;
     search)
       measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5
       measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
       ;;
     continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
-    the-mirror) measure ops/bench/run mirror --rows sync,lag,memory,catch-up,jobs --rate 5 --redis "$(redis)" ;;
+    the-mirror) measure ops/bench/run mirror --rows lag,memory,catch-up --rate 5 --redis "$(redis)" ;;
     tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain,walks --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
       measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000

@@ -163,7 +163,7 @@ public final class Uploads {
       return;
     }
     if (header.offset() == upload.filled) {
-      x.keyspace.beforeGrowth(x.args.length(1));
+      x.keyspace.memory().beforeGrowth(x.args.length(1));
       upload.bytes.write(upload.filled, x.args.array(), x.args.offset(1), x.args.length(1));
       upload.filled += x.args.length(1);
     }

@@ -40,7 +40,7 @@ final class LaneWait implements ColdTier.Waiter {
     if (tiering != null) {
       tiering.runOn(this);
     } else if (replica.machine() instanceof KeyspaceStateMachine machine) {
-      machine.keyspace().runOn(this);
+      machine.keyspace().memory().runOn(this);
     }
   }
 

@@ -7,6 +7,7 @@ import io.pontoon.node.replica.batch.BatchCheck;
 import io.pontoon.node.replica.batch.BatchGrowth;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.ScriptTrials;
 import io.pontoon.node.replica.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
@@ -83,7 +84,8 @@ final class GrowthAdmission {
     BatchGrowth growth = batchCheck.growth(commands, machine.keyspace(), wholeRoom);
     mayExpand |= growth.mayExpand();
     hasScript |= growth.hasScript();
-    long tried = growth.hasScript() ? machine.triedGrowth(commands, () -> ownRoom(machine)) : 0;
+    long tried =
+        growth.hasScript() ? ScriptTrials.of(machine).bytes(commands, () -> ownRoom(machine)) : 0;
     if (growth.bytes() + tried <= DiskCheck.SMALL_BYTES) {
       return true;
     }

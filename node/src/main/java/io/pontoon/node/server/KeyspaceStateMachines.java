@@ -73,7 +73,7 @@ public final class KeyspaceStateMachines {
   public KeyspaceStateMachine create(boolean slotsAtFirst, long seed) {
     Keyspace keyspace = new Keyspace(seed, settings.countsUse());
     keyspace.useTier(tier);
-    keyspace.useGuard(guard);
+    keyspace.memory().useGuard(guard);
     return new KeyspaceStateMachine(
         table,
         commands,

@@ -6,7 +6,6 @@ import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.cold.ColdTier;
-import io.pontoon.node.store.cold.MemoryGuard;
 import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
@@ -79,12 +78,6 @@ public final class Keyspace implements AutoCloseable {
   /** Set once, before any other thread can call {@link #fresh}. */
   private ColdTier tier;
 
-  /** Null with tiering, and outside a node. Set once, like the tier. */
-  private MemoryGuard memoryGuard;
-
-  /** Null until a lane runs this keyspace. */
-  private ColdTier.Waiter waiter;
-
   /** Null until it is used, so that idle groups stay small. */
   private OrderedRecords records;
 
@@ -138,7 +131,7 @@ public final class Keyspace implements AutoCloseable {
     Keyspace fresh = new Keyspace(seed, use.counts());
     fresh.sharedSeed = sharedSeed;
     fresh.useTier(tier);
-    fresh.useGuard(memoryGuard);
+    fresh.memory().useGuard(memory().guard());
     return fresh;
   }
 
@@ -150,27 +143,6 @@ public final class Keyspace implements AutoCloseable {
       assert index.size() == 0 && tier == null;
       tier = shared;
       beginTiering();
-    }
-  }
-
-  /** Makes the keyspace ask before it takes more memory; null changes nothing. */
-  public void useGuard(MemoryGuard shared) {
-    if (shared != null) {
-      memoryGuard = shared;
-      arena.beforeGrowth(this::beforeGrowth);
-    }
-  }
-
-  /** Lets a lane wait for memory in the middle of a write. */
-  public void runOn(ColdTier.Waiter lane) {
-    waiter = lane;
-  }
-
-  /** Does not return while the machine lacks so many bytes; see {@link MemoryGuard}. */
-  public void beforeGrowth(long bytes) {
-    if (memoryGuard != null && !memoryGuard.take(this, bytes)) {
-      arena.releaseRetired();
-      memoryGuard.awaitRoom(this, bytes, waiter);
     }
   }
 
@@ -737,7 +709,7 @@ public final class Keyspace implements AutoCloseable {
     }
     if (isTakenOver) {
       arena = new CellArena();
-      useGuard(memoryGuard);
+      memory().useGuard(memory().guard());
       compactor = new Compactor(arena, new CellRelocation(this));
     } else {
       arena.clear();

@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.cold.ColdTier;
+import io.pontoon.node.store.cold.MemoryGuard;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -9,6 +11,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the memory of a keyspace, and frees what it no longer needs. */
 @NullMarked
@@ -19,8 +22,39 @@ public final class KeyspaceMemory {
   private final Keyspace keyspace;
   private LongPredicate spared = id -> false;
 
+  /** Null with tiering, and outside a node. Set once, before any other thread can read it. */
+  private @Nullable MemoryGuard guard;
+
+  /** Null until a lane runs the keyspace. */
+  private ColdTier.@Nullable Waiter waiter;
+
   KeyspaceMemory(Keyspace keyspace) {
     this.keyspace = keyspace;
+  }
+
+  @Nullable MemoryGuard guard() {
+    return guard;
+  }
+
+  /** Makes the keyspace ask before it takes more memory; null changes nothing. */
+  public void useGuard(@Nullable MemoryGuard shared) {
+    if (shared != null) {
+      guard = shared;
+      keyspace.arena().beforeGrowth(this::beforeGrowth);
+    }
+  }
+
+  /** Lets a lane wait for memory in the middle of a write. */
+  public void runOn(ColdTier.Waiter lane) {
+    waiter = lane;
+  }
+
+  /** Does not return while the machine lacks so many bytes; see {@link MemoryGuard}. */
+  public void beforeGrowth(long bytes) {
+    if (guard != null && !guard.take(keyspace, bytes)) {
+      keyspace.arena().releaseRetired();
+      guard.awaitRoom(keyspace, bytes, waiter);
+    }
   }
 
   /**

@@ -9,7 +9,6 @@ import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.DiskEffect;
 import io.pontoon.node.command.GroupSettings;
-import io.pontoon.node.command.GrowthRoom;
 import io.pontoon.node.command.KeyCounts;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.ScriptEffects;
@@ -41,7 +40,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** A data group's state machine: applies each section of a log entry, and proposes upkeep. */
 public final class KeyspaceStateMachine implements StateMachine {
@@ -58,7 +56,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final Uploads uploads;
   private final BatchExecutor executor;
   private final BatchCheck batchCheck;
-  private final ScriptTrials trials;
+  final ScriptTrials trials;
   private final LogPayload.Reader reader = new LogPayload.Reader();
   private final ExpirySweep sweep;
   private final Evictor evictor;
@@ -173,11 +171,6 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public boolean grows(EncodedCommands commands) {
     return batchCheck.grows(commands);
-  }
-
-  /** See {@link ScriptTrials#bytes}. */
-  public long triedGrowth(EncodedCommands commands, Supplier<GrowthRoom> room) {
-    return trials.bytes(commands, room);
   }
 
   @Override

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * replica's lane.
  */
 @NullMarked
-final class ScriptTrials {
+public final class ScriptTrials {
   private static final CommandSpec RUN = CommandTable.standard().internal("run_script");
   private static final int REPLY_BYTES = 256;
 
@@ -36,11 +36,15 @@ final class ScriptTrials {
     this.executor = executor;
   }
 
+  public static ScriptTrials of(KeyspaceStateMachine machine) {
+    return machine.trials;
+  }
+
   /**
    * Returns the bytes to claim. The trials stay within the room's share. If that stops one, the
    * result is at least twice the share, so that few claims lead to a sufficient one.
    */
-  long bytes(EncodedCommands batch, Supplier<GrowthRoom> ofGroup) {
+  public long bytes(EncodedCommands batch, Supplier<GrowthRoom> ofGroup) {
     GrowthRoom room = null;
     long sum = 0;
     boolean isReserved = false;

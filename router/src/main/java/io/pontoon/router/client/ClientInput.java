@@ -51,11 +51,7 @@ final class ClientInput {
             if (bytes < 0) {
               large.giveBack(-bytes);
             }
-            boolean isTaken = bytes < 0 || large.take(bytes);
-            if (!isTaken && large.couldTake(bytes)) {
-              large.refused(connections.loop().now());
-            }
-            return isTaken;
+            return bytes < 0 || large.take(bytes);
           }
 
           @Override

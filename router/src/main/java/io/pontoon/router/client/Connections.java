@@ -104,7 +104,7 @@ final class Connections implements RouterLoop.Front {
     leaving.removeIf(ClientConnection::hasLeft);
     if (loop.clients().unsentBytes() > loop.limits().unsentBytes()) {
       disconnectLargest();
-    } else if (loop.clusterClient().large().isStarved(now)) {
+    } else if (loop.clusterClient().large().isStarved()) {
       disconnectStuck(now);
     }
   }
@@ -215,16 +215,13 @@ final class Connections implements RouterLoop.Front {
    */
   private void disconnectStuck(long now) {
     long step = loop.limits().unsentBytes() / 8;
-    boolean isMuch = loop.clients().unsentBytes() > step;
+    if (loop.clients().unsentBytes() <= step) {
+      return;
+    }
     long freed = 0;
     for (ClientConnection each : List.copyOf(connections)) {
-      ClientOutput output = each.output();
-      if (output.isStuck(now)
-          && freed <= step
-          && (isMuch || output.hasLongReply())
-          && !each.client().state().noEvict) {
-        freed += output.unsent();
-        loop.clusterClient().transfers().onStuckClient();
+      if (freed <= step && each.output().isStuck(now) && !each.client().state().noEvict) {
+        freed += each.output().count();
         loop.counters().evictedClients().increment();
         each.client()
             .disconnect("it does not read its replies, and other clients wait for their memory");

@@ -94,11 +94,6 @@ public final class LargeTransfers {
     }
   }
 
-  /** See {@link Downloads#onStuckClient}. */
-  public void onStuckClient() {
-    downloads.onStuckClient(cluster.now());
-  }
-
   void onPause(int node, PeerPauses.Pause pause) {
     pauses.onPause(node, pause, cluster.now());
   }

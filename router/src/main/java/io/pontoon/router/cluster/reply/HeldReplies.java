@@ -149,7 +149,6 @@ public final class HeldReplies {
   /** Records a reply that a node holds. Returns the round in which its heap will be reserved. */
   public int announce(int length) {
     announced += length;
-    consumer.onAnnounced(length);
     return round;
   }
 

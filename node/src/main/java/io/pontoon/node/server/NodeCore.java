@@ -154,9 +154,8 @@ public final class NodeCore {
     start.users(maps.map().users());
     new StartReporter(start, ports).start(maps.map(), membership.finder(), hello());
     tier = NodeSettings.openTier(config, ports, tierLimits, this::fail);
-    room =
-        new MachineRoom(
-            tier == null ? ports.machine() : Machine.UNKNOWN, ports.clock(), this::fail);
+    Machine guarded = tier == null ? ports.machine() : Machine.UNKNOWN;
+    room = new MachineRoom(guarded, ports.clock(), this::fail);
     // First, since it deletes what is only half written: the log may need that space to begin.
     SnapshotStore snapshots =
         SnapshotStore.open(ports.disk().directory("snapshots"), NodeSettings.clusterId(config));

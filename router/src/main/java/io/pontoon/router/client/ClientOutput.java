@@ -20,7 +20,6 @@ final class ClientOutput {
 
   private static final int PIECE_BYTES = 512 << 10;
   private static final int STUCK_BYTES = 64 << 10;
-  private static final long STUCK_NANOS = 1_000_000_000;
 
   private final Connections connections;
   private final RouterLoop loop;
@@ -88,9 +87,9 @@ final class ClientOutput {
     return now;
   }
 
-  /** Whether the client has much to read, and has read nothing for a while. */
-  boolean isStuck(long now) {
-    return count() > STUCK_BYTES && now - movedAt > STUCK_NANOS;
+  /** Whether the client has much to read, and has read nothing for so many nanoseconds. */
+  boolean isStuck(long now, long nanos) {
+    return count() > STUCK_BYTES && now - movedAt > nanos;
   }
 
   /**

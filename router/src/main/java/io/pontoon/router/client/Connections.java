@@ -21,6 +21,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Connections implements RouterLoop.Front {
+  /** A client that reads nothing for less than this may only be paused, as by its collector. */
+  private static final long FIRST_STUCK_NANOS = 8_000_000_000L;
+
+  /** Stuck clients show one after another, so the long timeout would add up for those that wait. */
+  private static final long NEXT_STUCK_NANOS = 1_000_000_000;
+
   private static final String KEEPALIVE = "tcp-keepalive";
   private static final int SCRATCH = 64 << 10;
   private static final int GATHER = 32 << 10;
@@ -39,6 +45,7 @@ final class Connections implements RouterLoop.Front {
   private final byte[] gather = new byte[GATHER];
   private Args args = new Args();
   private long queryBytes;
+  private long stuckNanos = FIRST_STUCK_NANOS;
   private long keepAliveSeconds = ClusterSettings.DEFAULTS.number(KEEPALIVE);
   private boolean resumePlanned;
 
@@ -106,6 +113,8 @@ final class Connections implements RouterLoop.Front {
       disconnectLargest();
     } else if (loop.clusterClient().large().isStarved()) {
       disconnectStuck(now);
+    } else {
+      stuckNanos = FIRST_STUCK_NANOS;
     }
   }
 
@@ -220,8 +229,11 @@ final class Connections implements RouterLoop.Front {
     }
     long freed = 0;
     for (ClientConnection each : List.copyOf(connections)) {
-      if (freed <= step && each.output().isStuck(now) && !each.client().state().noEvict) {
+      if (freed <= step
+          && each.output().isStuck(now, stuckNanos)
+          && !each.client().state().noEvict) {
         freed += each.output().count();
+        stuckNanos = NEXT_STUCK_NANOS;
         loop.counters().evictedClients().increment();
         each.client()
             .disconnect("it does not read its replies, and other clients wait for their memory");

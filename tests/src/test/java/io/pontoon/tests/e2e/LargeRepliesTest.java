@@ -260,6 +260,31 @@ class LargeRepliesTest {
         });
   }
 
+  /** The pause stands for a garbage collection in the application, while others wait for heap. */
+  @Test
+  void clientsThatPauseAreNotDisconnected() {
+    List<String> mget = cases.words("MGET @string &string");
+    Summary expected = expectedStrings(2);
+    atOnce(
+        8,
+        _ -> {
+          try (RespConnection client = cluster.connect();
+              RespConnection observer = cluster.connect()) {
+            String id = "" + client.ask("CLIENT", "ID").number();
+            send(client, List.of(mget));
+            Await.until(
+                "the router has known the client for four seconds, or has dropped it",
+                Await.PATIENCE,
+                () ->
+                    !observer
+                        .ask("CLIENT", "LIST", "ID", id)
+                        .text()
+                        .matches("(?s).* age=[0-3] .*"));
+            assertEquals(expected, Summary.of(client.readRaw()));
+          }
+        });
+  }
+
   @Test
   void manyBlockedClientsGetTheirElements() {
     String element = LargeReadCases.element(0).repeat(16);

@@ -6,8 +6,10 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.RuleChange;
+import io.pontoon.node.command.CallRecorder;
 import io.pontoon.node.command.key.KeyspaceCheck;
 import io.pontoon.node.migration.RuleStep;
+import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.config.GroupConfig;
@@ -19,7 +21,9 @@ import io.pontoon.node.replica.machine.TransactionEnd;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.store.Finding;
+import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.node.wal.WalEntry;
 import io.pontoon.node.wal.WalGroup;
@@ -28,6 +32,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -36,11 +41,22 @@ import java.util.function.Predicate;
  * committed may have been acknowledged all the same (Raft thesis 3.6.2). Owned by one thread.
  */
 public final class OfflineReplica implements AutoCloseable {
+  /** A compaction pass must promise at least so many bytes, and an eighth of the used ones. */
+  private static final long COMPACTED_MIN = 1 << 20;
+
+  private static final long BUFFER_BYTES_MAX = 256 << 10;
+
+  /** The last piece of a slot has arrived from another group. */
+  public record Arrival(int slot, int from, long move) {}
+
   private final KeyspaceStateMachine machine;
   private final List<GroupConfig> configs = new ArrayList<>();
   private final LogPayload.Reader reader = new LogPayload.Reader();
   private long index;
   private long unixAhead;
+
+  /** The reclaimable bytes that the last compaction has failed to free. */
+  private long stuckBytes;
 
   /** {@code machine} is closed with this. */
   public OfflineReplica(KeyspaceStateMachine machine) {
@@ -95,6 +111,59 @@ public final class OfflineReplica implements AutoCloseable {
       machine.apply(index, payload, null);
       reader.reset(payload);
       unixAhead = reader.unixAhead();
+    }
+  }
+
+  /** The keys, for readers. Only entries may change them, except under an undo journal. */
+  public Keyspace keyspace() {
+    return machine.keyspace();
+  }
+
+  /** Reports the calls, changes and arriving slots of all later entries. */
+  public void observe(CallRecorder recorder, Consumer<Arrival> arrivals) {
+    machine.recordWith(recorder);
+    machine.onSlotChange(
+        change -> {
+          if (change instanceof SlotChange.Piece piece && piece.last()) {
+            arrivals.accept(new Arrival(piece.slot(), piece.from(), piece.move()));
+          }
+        });
+  }
+
+  /** Executes a prepared part under the caller's undo journal, until {@link #endRehearsal}. */
+  public void rehearse(Transactions.Part part) {
+    machine.rehearse(part);
+  }
+
+  /** Restores the keyspace's clock, and undoes all changes under an open journal. */
+  public void endRehearsal() {
+    keyspace().clock(machine.stamp());
+    if (keyspace().journals().isUndoable()) {
+      keyspace().journals().undo();
+    }
+  }
+
+  /** Whether the group waits for the switch to these prefix rules. */
+  public boolean isFrozenFor(ClusterRules rules) {
+    return machine.slots().rules().isFrozenFor(rules.revision());
+  }
+
+  /** The memory that the state takes outside the heap, including unused parts. */
+  public long residentBytes() {
+    return machine.usedBytes() + machine.slackBytes();
+  }
+
+  /** Frees unused memory, as a node's lane does. If {@code isUrgent}, it frees all that it can. */
+  public void tidy(boolean isUrgent) {
+    machine.tidy();
+    if (machine.bufferBytes() > BUFFER_BYTES_MAX) {
+      machine.shrinkBuffers();
+    }
+    stuckBytes = Math.min(stuckBytes, machine.reclaimableBytes());
+    long gain = machine.reclaimableBytes() - stuckBytes;
+    if (gain > (isUrgent ? 0 : Math.max(COMPACTED_MIN, machine.usedBytes() / 8))) {
+      machine.compactors().forEach(Compactor::run);
+      stuckBytes = machine.reclaimableBytes();
     }
   }
 
@@ -208,7 +277,7 @@ public final class OfflineReplica implements AutoCloseable {
    * groups may have removed the keys that wait here.
    */
   public void commit(ClusterRules rules) {
-    if (machine.slots().rules().isFrozenFor(rules.revision())) {
+    if (isFrozenFor(rules)) {
       BitSet all = new BitSet();
       all.set(0, Slots.COUNT);
       LogPayload.Builder entry = new LogPayload.Builder();

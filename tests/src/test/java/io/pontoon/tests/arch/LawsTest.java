@@ -28,6 +28,8 @@ import io.pontoon.common.command.CommandSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -205,6 +207,29 @@ class LawsTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.pontoon.router..", "io.pontoon.ops..");
+
+  /**
+   * A change in the node can break a restore, an import or a mirror wherever they use its classes.
+   * So the list of these classes only shrinks, and replay goes through {@code OfflineReplica}.
+   */
+  @ArchTest
+  static void toolsUseOnlyTheListedClassesOfTheNode(JavaClasses all) {
+    Set<String> used = new TreeSet<>();
+    for (JavaClass each : all.that(resideInAPackage("io.pontoon.ops.."))) {
+      String tool = (each.getPackageName() + ".").split("\\.", -1)[3];
+      if (!Set.of("cli", "process").contains(tool)) {
+        each.getDirectDependenciesFromSelf().stream()
+            .map(dependency -> dependency.getTargetClass().getBaseComponentType().getName())
+            .filter(name -> name.startsWith("io.pontoon.node."))
+            .forEach(name -> used.add(tool + " " + name.replaceAll(".*\\.|\\$.*", "")));
+      }
+    }
+    String file = "tests/src/test/resources/node-classes-of-tools.txt";
+    assertEquals(
+        Sources.read(Sources.root().resolve(file)).strip(),
+        String.join("\n", used),
+        "delete unused lines of " + file + "; instead of adding one, extend OfflineReplica");
+  }
 
   @ArchTest
   static final ArchRule STORE_AND_TRANSACTIONS_KNOW_NO_COMMAND =

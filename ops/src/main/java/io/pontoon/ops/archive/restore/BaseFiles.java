@@ -5,7 +5,6 @@ import io.pontoon.common.env.Disk;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.replica.OfflineReplica;
-import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.server.KeyspaceStateMachines;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -78,9 +77,10 @@ public final class BaseFiles {
   }
 
   /** The state of a group before its first entry. */
-  public KeyspaceStateMachine emptyState(int group) {
+  public OfflineReplica emptyReplica(int group) {
     GroupInfo info = map.group(group);
-    return machines.create(info != null && info.slotsAtFirst(), map.clusterId());
+    return new OfflineReplica(
+        machines.create(info != null && info.slotsAtFirst(), map.clusterId()));
   }
 
   /** Reads a downloaded snapshot into an empty state. */

@@ -123,7 +123,7 @@ public final class Replay implements AutoCloseable {
 
   /** Replays one group up to the log index in {@code mark}. The caller closes the replica. */
   OfflineReplica load(LogMark mark, String verb) throws IOException {
-    OfflineReplica replica = new OfflineReplica(spool.files().emptyState(mark.group()));
+    OfflineReplica replica = spool.files().emptyReplica(mark.group());
     boolean loaded = false;
     try {
       Manifest.Part part = parts.get(mark.group());

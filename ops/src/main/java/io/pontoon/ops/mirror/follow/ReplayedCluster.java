@@ -4,9 +4,9 @@ import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterRules;
-import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.recover.RecoveryPlan;
-import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.OfflineReplica;
+import io.pontoon.node.replica.OfflineReplica.Arrival;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.LogEntry;
@@ -40,8 +40,6 @@ final class ReplayedCluster implements AutoCloseable {
   interface Reading<T> {
     T run() throws IOException;
   }
-
-  private record Arrival(int slot, int from, long move) {}
 
   private final Base base;
   private final BaseFiles files;
@@ -110,15 +108,10 @@ final class ReplayedCluster implements AutoCloseable {
   }
 
   private ReplayedGroup create(int id) {
-    KeyspaceStateMachine machine = files.emptyState(id);
-    machine.onSlotChange(
-        change -> {
-          if (change instanceof SlotChange.Piece piece && piece.last()) {
-            arrivals.add(new Arrival(piece.slot(), piece.from(), piece.move()));
-          }
-        });
-    return new ReplayedGroup(
-        machine, new GroupRecorder(id, machine.keyspace(), features, batch, budget));
+    OfflineReplica replica = files.emptyReplica(id);
+    GroupRecorder recorder = new GroupRecorder(id, replica.keyspace(), features, batch, budget);
+    replica.observe(recorder, arrivals::add);
+    return new ReplayedGroup(replica, recorder);
   }
 
   /** Loads a snapshot that has been downloaded. */
@@ -192,13 +185,13 @@ final class ReplayedCluster implements AutoCloseable {
       if (entry.index() != group.replica().index() + 1) {
         throw BaseFiles.lacksEntry(id, group.replica());
       }
-      long before = group.residentBytes();
+      long before = group.replica().residentBytes();
       try {
         group.replica().apply(entry.payload());
       } catch (IllegalArgumentException | IllegalStateException unknown) {
         throw BaseFiles.unreplayable(id, unknown);
       }
-      residentBytes += group.residentBytes() - before;
+      residentBytes += group.replica().residentBytes() - before;
       if (residentBytes > memory.bytes()) {
         tidy(true);
         memory.checkData(residentBytes);
@@ -212,9 +205,9 @@ final class ReplayedCluster implements AutoCloseable {
    */
   private void checkArrivals() {
     for (Arrival arrival : arrivals) {
-      ReplayedGroup source = groups.get(arrival.from);
-      if (source == null || !source.hasFrozen(arrival.slot, arrival.move)) {
-        batch.lose("the last writes of the removed group " + arrival.from + " were not archived");
+      ReplayedGroup source = groups.get(arrival.from());
+      if (source == null || !source.hasFrozen(arrival.slot(), arrival.move())) {
+        batch.lose("the last writes of the removed group " + arrival.from() + " were not archived");
       }
     }
     arrivals.clear();
@@ -223,8 +216,8 @@ final class ReplayedCluster implements AutoCloseable {
   void tidy(boolean isUrgent) {
     residentBytes = 0;
     for (ReplayedGroup group : groups.values()) {
-      group.tidy(isUrgent);
-      residentBytes += group.residentBytes();
+      group.replica().tidy(isUrgent);
+      residentBytes += group.replica().residentBytes();
     }
   }
 
@@ -259,7 +252,7 @@ final class ReplayedCluster implements AutoCloseable {
             .flatMap(group -> group.replica().transactions().holdersOfAllKeys().stream())
             .anyMatch(committed::contains);
     return (mayFlush && keys() > REHEARSED_FLUSH_KEYS_MAX)
-        || groups.values().stream().anyMatch(group -> group.isFrozenFor(rules));
+        || groups.values().stream().anyMatch(group -> group.replica().isFrozenFor(rules));
   }
 
   /** Ends all transactions and the change of rules as a restore does. No entry may follow. */
@@ -283,7 +276,7 @@ final class ReplayedCluster implements AutoCloseable {
     } catch (UncheckedIOException failed) {
       throw Objects.requireNonNull(failed.getCause());
     } finally {
-      groups.values().forEach(ReplayedGroup::leaveCut);
+      groups.values().forEach(group -> group.replica().endRehearsal());
     }
   }
 

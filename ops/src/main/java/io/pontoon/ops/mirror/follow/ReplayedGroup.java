@@ -1,12 +1,9 @@
 package io.pontoon.ops.mirror.follow;
 
-import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.recover.SlotHolder;
 import io.pontoon.node.replica.OfflineReplica;
-import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -14,26 +11,16 @@ import org.jspecify.annotations.NullMarked;
 /** The replica of one group, which can show its keys as a restore of the current cut has them. */
 @NullMarked
 final class ReplayedGroup implements SlotHolder, AutoCloseable {
-  /** A compaction pass must promise at least so many bytes, and an eighth of the used ones. */
-  private static final long COMPACTED_MIN = 1 << 20;
 
-  private static final long BUFFER_BYTES_MAX = 256 << 10;
-
-  private final KeyspaceStateMachine machine;
   private final OfflineReplica replica;
   private final GroupRecorder recorder;
 
   /** Whether the keyspace holds changes of an open transaction that do not belong to the cut. */
   private boolean showsUncommitted;
 
-  /** The reclaimable bytes that the last compaction has failed to free. */
-  private long stuckBytes;
-
-  ReplayedGroup(KeyspaceStateMachine machine, GroupRecorder recorder) {
-    this.machine = machine;
-    this.replica = new OfflineReplica(machine);
+  ReplayedGroup(OfflineReplica replica, GroupRecorder recorder) {
+    this.replica = replica;
     this.recorder = recorder;
-    machine.recordWith(recorder);
   }
 
   /** An entry's key, with its database's prefix. */
@@ -48,7 +35,7 @@ final class ReplayedGroup implements SlotHolder, AutoCloseable {
   }
 
   Keyspace keyspace() {
-    return machine.keyspace();
+    return replica.keyspace();
   }
 
   @Override
@@ -61,17 +48,16 @@ final class ReplayedGroup implements SlotHolder, AutoCloseable {
     return replica.hasKeysOf(slot);
   }
 
-  boolean isFrozenFor(ClusterRules rules) {
-    return machine.slots().rules().isFrozenFor(rules.revision());
-  }
-
   /** Whether the replayed log has reached the end of the writes to a slot before this move. */
   boolean hasFrozen(int slot, long move) {
     SlotOwnership.Outgoing leaving = ownership().outgoing().get(slot);
     return ownership().since(slot) >= move || (leaving != null && leaving.move() >= move);
   }
 
-  /** Executes the prepared parts of committed transactions, until {@link #leaveCut}. */
+  /**
+   * Executes the prepared parts of committed transactions, until {@link
+   * OfflineReplica#endRehearsal}.
+   */
   void enterCut(Set<Transactions.Id> committed) {
     Transactions transactions = replica.transactions();
     recorder.checkSent(committed);
@@ -83,18 +69,11 @@ final class ReplayedGroup implements SlotHolder, AutoCloseable {
       if (part.isGranted() && committed.contains(part.id())) {
         boolean isOpen = transactions.isOpen(part.id());
         showsUncommitted &= !isOpen;
-        machine.rehearse(part);
+        replica.rehearse(part);
         recorder.rehearsed(part.id(), isOpen);
       }
     }
     keyspace().clock(0); // Followers keep expired fields until the log removes them.
-  }
-
-  void leaveCut() {
-    keyspace().clock(machine.stamp());
-    if (keyspace().journals().isUndoable()) {
-      keyspace().journals().undo();
-    }
   }
 
   /** Reverts the changes of an uncommitted long script, which invalidates all entry handles. */
@@ -122,24 +101,6 @@ final class ReplayedGroup implements SlotHolder, AutoCloseable {
     byte[] value = new byte[keyspace().valueLength(entry)];
     keyspace().readValue(entry, 0, value, 0, value.length);
     return value;
-  }
-
-  long residentBytes() {
-    return machine.usedBytes() + machine.slackBytes();
-  }
-
-  /** Frees unused memory, as a node's lane does. If {@code isUrgent}, it frees all that it can. */
-  void tidy(boolean isUrgent) {
-    machine.tidy();
-    if (machine.bufferBytes() > BUFFER_BYTES_MAX) {
-      machine.shrinkBuffers();
-    }
-    stuckBytes = Math.min(stuckBytes, machine.reclaimableBytes());
-    long gain = machine.reclaimableBytes() - stuckBytes;
-    if (gain > (isUrgent ? 0 : Math.max(COMPACTED_MIN, machine.usedBytes() / 8))) {
-      machine.compactors().forEach(Compactor::run);
-      stuckBytes = machine.reclaimableBytes();
-    }
   }
 
   @Override

@@ -170,6 +170,15 @@ public final class GrowthLimit {
     return excess;
   }
 
+  /** As {@link #measure}, but only the memory is a bound; for a write that fills its journal. */
+  public boolean exceedsMemory() {
+    long resident = added() + keyspace.journals().recordedBytes() - journalBefore;
+    if (write != null && excess == null && resident > memoryLeft) {
+      excess = resident - CommandCodec.sizeBound(write.args) > memoryLeft ? Excess.MEMORY : null;
+    }
+    return excess() == Excess.MEMORY;
+  }
+
   /** Whether a long script should end its slice, so that its next call has room. */
   public boolean hasUsedHalfOfShare() {
     return write != null && added() > shareLeft / 2;

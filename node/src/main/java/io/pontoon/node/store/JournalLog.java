@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class JournalLog {
   private static final int KEPT_BYTES = 64 << 10;
-  private static final long SEGMENT_BYTES_MAX = 64 << 20;
+  private static final long SEGMENT_BYTES_MAX = 32 << 20;
 
   /** Decides where the log's next segment is. */
   interface Overflow {
@@ -26,7 +26,11 @@ final class JournalLog {
     ColdFiles.@Nullable File file(long bytes, long residentBytes);
   }
 
-  private record Segment(long address, long bytes, ColdFiles.@Nullable File file) {}
+  private record Segment(long address, long bytes, ColdFiles.@Nullable File file) {
+    boolean holds(long at) {
+      return at >= address && at < address + bytes;
+    }
+  }
 
   private final Overflow overflow;
   private final List<Segment> segments = new ArrayList<>(0);
@@ -67,6 +71,22 @@ final class JournalLog {
     return residentBytes;
   }
 
+  /** Frees the segments after that of a record. Only {@link #clear} may follow. */
+  void freeAfter(long address) {
+    while (segments.size() > 1 && !segments.getLast().holds(address)) {
+      free(segments.removeLast());
+    }
+  }
+
+  private void free(Segment segment) {
+    if (segment.file == null) {
+      NativeMemory.free(segment.address);
+      residentBytes -= segment.bytes;
+    } else {
+      segment.file.delete();
+    }
+  }
+
   /** Forgets all records. A short log keeps its memory for the next use. */
   void clear() {
     if (capacity > KEPT_BYTES) {
@@ -77,13 +97,7 @@ final class JournalLog {
   }
 
   void close() {
-    for (Segment segment : segments) {
-      if (segment.file == null) {
-        NativeMemory.free(segment.address);
-      } else {
-        segment.file.delete();
-      }
-    }
+    segments.forEach(this::free);
     segments.clear();
     next = 0;
     limit = 0;

@@ -14,6 +14,9 @@ public final class Journals {
     void journalEnded(boolean spansEntries, boolean isKept);
   }
 
+  /** A shorter journal is not worth returning the keyspace's idle memory to the system. */
+  private static final long RELEASING_BYTES = 4 << 20;
+
   private final Keyspace keyspace;
   private @Nullable Listener listener;
   private final UndoJournal journal = new UndoJournal(false, this::overflow);
@@ -33,7 +36,13 @@ public final class Journals {
 
   private ColdFiles.@Nullable File overflow(long bytes, long residentBytes) {
     Tiering tiering = keyspace.tiering();
-    return tiering == null ? null : tiering.journalFile(bytes, residentBytes);
+    ColdFiles.File file = tiering == null ? null : tiering.journalFile(bytes, residentBytes);
+    if (file == null && residentBytes >= RELEASING_BYTES) {
+      // The limit on growth assumes that a removed value's memory pays for its copy.
+      keyspace.arena().releaseIdle();
+      keyspace.memory().beforeGrowth(bytes);
+    }
+    return file;
   }
 
   /**
@@ -54,13 +63,13 @@ public final class Journals {
   /** Undoes everything since {@link #begin}. */
   public void undo() {
     keyspace.writer().keepsIn(null);
-    undo(journal);
+    undo(journal, true);
     end(false);
   }
 
-  private void undo(UndoJournal changes) {
+  private void undo(UndoJournal changes, boolean isFinal) {
     isUndoing = true;
-    changes.undo(keyspace);
+    changes.undo(keyspace, isFinal);
     isUndoing = false;
   }
 
@@ -120,7 +129,7 @@ public final class Journals {
   /** Keeps or undoes all changes that were made after a {@link #resume}. */
   public void endSuspended(boolean keep) {
     if (!keep) {
-      undo(openJournal);
+      undo(openJournal, true);
     }
     openJournal.clear();
     keyspace.writer().pages().ids().releaseRetained();
@@ -140,7 +149,7 @@ public final class Journals {
    */
   public void hideSuspended() {
     swapping(keyspace.databaseMap());
-    undo(openJournal);
+    undo(openJournal, false);
   }
 
   public void listen(Listener next) {

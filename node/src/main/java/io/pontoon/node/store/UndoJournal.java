@@ -228,13 +228,20 @@ final class UndoJournal {
     }
   }
 
-  /** Makes all entries what they were; must not be the writer's journal any more. */
-  void undo(Keyspace keyspace) {
+  /**
+   * Makes all entries what they were; must not be the writer's journal any more.
+   *
+   * @param isFinal whether {@link #clear} follows, so that the log can shrink as the keyspace grows
+   */
+  void undo(Keyspace keyspace, boolean isFinal) {
     if (databases != null) {
       keyspace.databaseMap(databases);
     }
     byte[] bytes = new byte[0];
     for (long at = last; at != 0; at = NativeMemory.getLong(at + PREVIOUS)) {
+      if (isFinal) {
+        log.freeAfter(at);
+      }
       int kind = kind(at);
       int keyLength = NativeMemory.getInt(at + KEY_LENGTH);
       int length = NativeMemory.getInt(at + LENGTH);

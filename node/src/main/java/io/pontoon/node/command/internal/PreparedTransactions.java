@@ -293,16 +293,16 @@ public final class PreparedTransactions {
     x.changes.beginTrial();
     x.events.invalidateInTrial(true);
     x.nested().trial(new Trial(compound, x.args));
-    String error = runAll(x, id);
+    String error = runAll(x, id, true);
     x.nested().trial(null);
     x.events.invalidateInTrial(false);
     x.keyspace.journals().undo();
     return error;
   }
 
-  private String runAll(Execution x, Id id) {
+  private String runAll(Execution x, Id id, boolean isTrial) {
     x.settings().useThoseOf(id);
-    String error = transactions.runAll(x);
+    String error = transactions.runAll(x, isTrial);
     x.settings().useNewest();
     return error;
   }
@@ -445,7 +445,7 @@ public final class PreparedTransactions {
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());
     } else {
-      runAll(x, part.id());
+      runAll(x, part.id(), false);
     }
     x.settings().extendedCommands(extended);
     x.settings().moduleTypes(modules);

@@ -140,6 +140,11 @@ public final class TransactionCommands {
    * error among the replies, without its sign; null when there is none.
    */
   String runAll(Execution x) {
+    return runAll(x, false);
+  }
+
+  /** {@code isTrial} lets it end early, if the caller's {@link GrowthLimit} has an excess. */
+  String runAll(Execution x, boolean isTrial) {
     Args args = x.args;
     int first = compound.firstCommand(args);
     x.reply.array(args.count() - first);
@@ -161,6 +166,9 @@ public final class TransactionCommands {
       } else if (error == null && isReplicated && x.reply.array()[begin] == '-') {
         int length = x.reply.length() - begin - 3;
         error = new String(x.reply.array(), begin + 1, length, StandardCharsets.ISO_8859_1);
+      }
+      if (isTrial && x.settings().growth().exceedsMemory()) {
+        break;
       }
     }
     return error;

@@ -288,6 +288,13 @@ public final class CellArena {
     return runs.warmBytes() > (long) slabsLeft * SlabMemory.SLAB;
   }
 
+  /** Gives all idle memory back to the system at once; even within an allocation. */
+  public void releaseIdle() {
+    while (releaseOne()) {
+      // Each call releases one block, run or slab.
+    }
+  }
+
   /** Gives one idle block, run or slab back to the system; returns false if there is none. */
   boolean releaseOne() {
     if (largeRetired.size() > 0) {

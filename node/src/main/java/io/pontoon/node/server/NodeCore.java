@@ -28,7 +28,6 @@ import io.pontoon.node.lane.ReplicaDiskSpace;
 import io.pontoon.node.lane.capacity.BufferBudget;
 import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.lane.capacity.GrowthClaims;
-import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.lane.capacity.MachineRoom;
 import io.pontoon.node.lane.capacity.MemoryLimit;
 import io.pontoon.node.lane.capacity.NodeFitness;
@@ -154,8 +153,7 @@ public final class NodeCore {
     start.users(maps.map().users());
     new StartReporter(start, ports).start(maps.map(), membership.finder(), hello());
     tier = NodeSettings.openTier(config, ports, tierLimits, this::fail);
-    Machine guarded = tier == null ? ports.machine() : Machine.UNKNOWN;
-    room = new MachineRoom(guarded, ports.clock(), this::fail);
+    room = new MachineRoom(ports.machine(), tier != null, ports.clock(), this::fail);
     // First, since it deletes what is only half written: the log may need that space to begin.
     SnapshotStore snapshots =
         SnapshotStore.open(ports.disk().directory("snapshots"), NodeSettings.clusterId(config));
@@ -468,7 +466,7 @@ public final class NodeCore {
     NodeMeters.gauges(metrics, memory.resident());
     BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
     metrics.gauge(MetricName.MEMORY_BUFFERS, buffers::usedBytes);
-    SearchUsage search = NodeMeters.search(metrics);
+    SearchUsage search = NodeMeters.search(metrics, room);
     TransferLimit transfers = new TransferLimit(config.get(NodeConfig.SNAPSHOT_TRANSFERS_MAX));
     long memoryMax = config.get(NodeConfig.MEMORY_MAX);
     SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes, tier);
@@ -528,6 +526,7 @@ public final class NodeCore {
    */
   private void fail(Exception cause) {
     if (stopping.getAndSet(true)) {
+      log.warn("node {} has failed while it stops: {}", id(), cause.toString());
       return;
     }
     nodeIdentity.stop();

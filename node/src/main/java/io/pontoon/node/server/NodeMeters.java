@@ -16,6 +16,7 @@ import io.pontoon.common.topology.ZoneRisk;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.archive.LaneArchive;
+import io.pontoon.node.lane.capacity.MachineRoom;
 import io.pontoon.node.lane.capacity.ResidentMemory;
 import io.pontoon.node.lane.capacity.SyncTimes;
 import io.pontoon.node.lane.pool.Lanes;
@@ -100,8 +101,8 @@ final class NodeMeters {
   }
 
   /** Creates the node's account of search, which may take a quarter of the heap for queries. */
-  static SearchUsage search(Metrics metrics) {
-    SearchUsage usage = new SearchUsage(Runtime.getRuntime().maxMemory() / 4);
+  static SearchUsage search(Metrics metrics, MachineRoom room) {
+    SearchUsage usage = new SearchUsage(Runtime.getRuntime().maxMemory() / 4, room::hasSpare);
     metrics.gauge(MetricName.SEARCH_INDEX_BYTES, () -> usage.total().indexBytes());
     metrics.gauge(MetricName.SEARCH_HEAP_BYTES, () -> usage.total().heapBytes());
     metrics.gauge(MetricName.SEARCH_UNINDEXED_SLOTS, () -> usage.total().unindexedSlots());

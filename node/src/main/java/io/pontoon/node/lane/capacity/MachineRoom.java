@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory that the machine has left for a node without tiering. Leaders respect the room of live
- * replicas only, so one that catches up may be told to store more than fits. The kernel's figure
- * decides, since an estimate would stop nodes that have room. Thread-safe.
+ * The memory that the machine has left for a node. Leaders respect the room of live replicas only,
+ * so one that catches up may be told to store more than fits. The kernel's figure decides, since an
+ * estimate would stop nodes that have room. Thread-safe.
  */
 @NullMarked
 public final class MachineRoom implements MemoryGuard {
@@ -31,6 +31,7 @@ public final class MachineRoom implements MemoryGuard {
   private static final long WRITTEN_NANOS = 1_000_000_000;
 
   private final Machine machine;
+  private final boolean isTiered;
   private final Clock clock;
   private final Consumer<Exception> fatal;
 
@@ -49,8 +50,10 @@ public final class MachineRoom implements MemoryGuard {
 
   private record Block(long bytes, long takenAt) {}
 
-  public MachineRoom(Machine machine, Clock clock, Consumer<Exception> fatal) {
+  /** With tiering, data needs no guard, and only {@link #hasSpare} has a limit. */
+  public MachineRoom(Machine machine, boolean isTiered, Clock clock, Consumer<Exception> fatal) {
     this.machine = machine;
+    this.isTiered = isTiered;
     this.clock = clock;
     this.fatal = fatal;
     this.margin = Math.clamp(machine.bytes() / 64, MARGIN_MIN, MARGIN_MAX);
@@ -77,7 +80,12 @@ public final class MachineRoom implements MemoryGuard {
 
   /** What so many bytes of a snapshot lack. It must leave some room, so that no lane waits. */
   public long missingForSnapshot(long bytes) {
-    return Math.max(0, bytes + margin / 2 - free());
+    return isTiered ? 0 : Math.max(0, bytes + margin / 2 - free());
+  }
+
+  /** Whether so many bytes fit, and leave so much room that no lane must wait. */
+  public boolean hasSpare(long bytes) {
+    return bytes + margin / 2 <= free();
   }
 
   @Override

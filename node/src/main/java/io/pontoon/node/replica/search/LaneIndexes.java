@@ -5,6 +5,8 @@ import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.store.memory.Compactor;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +30,11 @@ public final class LaneIndexes {
 
   private static final int KINDS_OF_WORK = 3;
 
+  /** The work on a large document between two checks of the machine's memory. */
+  private static final long FINISHED_UNITS = 20L * Budget.SLICE;
+
   private final SearchUsage usage;
+  private final Suspensions suspensions;
   private final @Nullable GraphFiles files;
   private final Map<Long, LiveIndex> indexes = new LinkedHashMap<>();
   private final Set<LiveIndex> withGraphs = new LinkedHashSet<>();
@@ -65,6 +71,7 @@ public final class LaneIndexes {
   /** {@code files} is null for a lane without a disk. */
   public LaneIndexes(SearchUsage usage, @Nullable GraphFiles files) {
     this.usage = usage;
+    this.suspensions = new Suspensions(usage);
     this.files = files;
   }
 
@@ -88,7 +95,9 @@ public final class LaneIndexes {
 
   LiveIndex open(IndexEntry entry) {
     LiveIndex index = indexes.computeIfAbsent(entry.id(), _ -> new LiveIndex(this, entry, files));
-    if (!index.graphs().keys().isEmpty()) {
+    if (suspensions.has(index)) {
+      index.suspend();
+    } else if (!index.graphs().keys().isEmpty()) {
       withGraphs.add(index);
     }
     return index;
@@ -96,12 +105,51 @@ public final class LaneIndexes {
 
   void closeIfUnused(LiveIndex index) {
     if (index.feeds().isEmpty()) {
-      indexes.remove(index.id());
+      indexes.remove(index.id(), index);
       active.remove(index);
       withGraphs.remove(index);
       ofIndexes = ofIndexes.replacing(index.figures(), SearchUsage.Figures.NONE);
       closing.add(index.index());
       touch();
+    }
+  }
+
+  /** Replaces an index by an empty one, which reads all keys again unless it is suspended. */
+  private void replace(LiveIndex index) {
+    indexes.remove(index.id());
+    for (Feed feed : List.copyOf(index.feeds())) {
+      feed.owner().catalog().rebuild(each -> each.index().equals(index));
+    }
+  }
+
+  /**
+   * Frees the largest indexes while the machine is short of memory. No admission can foresee how
+   * large a document's index is, and every replica would be killed by the same one.
+   */
+  private void makeRoom() {
+    long bytes = ofIndexes.indexBytes();
+    while (suspensions.isNeeded(bytes, isFarOver)) {
+      if (closing.isEmpty()) {
+        LiveIndex largest =
+            Collections.max(
+                indexes.values(), Comparator.comparingLong(each -> each.figures().indexBytes()));
+        suspensions.add(largest);
+        replace(largest);
+      }
+      closing.forEach(SearchIndex::close);
+      closing.clear();
+      bytes = ofIndexes.indexBytes();
+    }
+  }
+
+  /** Finishes the half-indexed documents now instead of in slices, which frees their heap. */
+  private void finishUpdates() {
+    for (LiveIndex index : List.copyOf(active)) {
+      while (index.isUpdating() && !index.feeds().isEmpty() && usage.heapLeft() < 0) {
+        index.continueUpdate(new Budget(FINISHED_UNITS));
+        ofIndexes = ofIndexes.replacing(index.figures(), index.measure());
+        makeRoom();
+      }
     }
   }
 
@@ -188,6 +236,10 @@ public final class LaneIndexes {
     if (!isTouched) {
       return hasWork;
     }
+    if (usage.heapLeft() < 0) {
+      finishUpdates();
+    }
+    makeRoom();
     hasWork = !closing.isEmpty() || !busySets.isEmpty();
     backlogBytes = 0;
     for (GroupIndexes group : busy) {
@@ -197,10 +249,6 @@ public final class LaneIndexes {
     busy.removeIf(GroupIndexes::isSettled);
     pendingBytes = 0;
     for (LiveIndex index : active) {
-      if (usage.heapLeft() < 0) {
-        // The heap is over its limit, so finish any half-indexed document now instead of in slices.
-        index.continueUpdate(new Budget(Long.MAX_VALUE));
-      }
       ofIndexes = ofIndexes.replacing(index.figures(), index.measure());
       pendingBytes += index.pendingBytes();
       hasWork |= index.hasWork();
@@ -263,6 +311,7 @@ public final class LaneIndexes {
 
   /** Starts saving the graphs that are due. Called at each tick. */
   public void tick(long now) {
+    suspensions.resumable(indexes, now).forEach(this::replace);
     active.forEach(LiveIndex::stopYielding);
     isTouched |= !active.isEmpty() || !busy.isEmpty();
     withSets.forEach(sets -> sets.onLaneTick(now));

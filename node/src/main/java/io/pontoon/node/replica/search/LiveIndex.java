@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class LiveIndex {
   private static final Logger log = LoggerFactory.getLogger(LiveIndex.class);
+  private static final String NO_ROOM =
+      "OOM the index does not fit a node's memory, and is built again when it does;"
+          + " delete documents, drop indexes, or add memory";
   private static final int EXAMINED_AT_ONCE = 256;
   private static final int LAST_DOCUMENT_SLICES = 3;
   private static final int UNMEASURED_ONE_IN = 32;
@@ -92,6 +95,10 @@ final class LiveIndex {
 
   long id() {
     return entry.id();
+  }
+
+  String name() {
+    return entry.name();
   }
 
   IndexDefinition definition() {
@@ -278,7 +285,7 @@ final class LiveIndex {
     return !isUpdating();
   }
 
-  private boolean isUpdating() {
+  boolean isUpdating() {
     return failure == null && index.isUpdating();
   }
 
@@ -329,9 +336,16 @@ final class LiveIndex {
     return failure != null;
   }
 
+  /** Keeps a new index empty, in place of one that did not fit. It behaves as a failed one. */
+  void suspend() {
+    failure = NO_ROOM;
+  }
+
   /** Throws a {@link SearchException} if the index has failed. */
   void requireIntact() {
-    if (failure != null) {
+    if (NO_ROOM.equals(failure)) {
+      throw new SearchException(NO_ROOM);
+    } else if (failure != null) {
       throw new SearchException(
           "ERR the index has failed, see the node's log; drop it and create it again: " + failure);
     }

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica.search;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /** The resources that search uses on a node. Thread-safe: each replica adds its changes. */
@@ -21,6 +22,7 @@ public final class SearchUsage {
   }
 
   private final long heapMax;
+  private final LongPredicate hasRoom;
   private final AtomicLong indexBytes = new AtomicLong();
   private final AtomicLong heapBytes = new AtomicLong();
   private final AtomicLong unindexedSlots = new AtomicLong();
@@ -28,7 +30,17 @@ public final class SearchUsage {
 
   /** {@code heapMax} limits the running queries and the names of changed keys. */
   public SearchUsage(long heapMax) {
+    this(heapMax, _ -> true);
+  }
+
+  /** {@code hasRoom} measures whether the machine has so many bytes of memory left. */
+  public SearchUsage(long heapMax, LongPredicate hasRoom) {
     this.heapMax = heapMax;
+    this.hasRoom = hasRoom;
+  }
+
+  boolean hasRoom(long bytes) {
+    return hasRoom.test(bytes);
   }
 
   public Figures total() {

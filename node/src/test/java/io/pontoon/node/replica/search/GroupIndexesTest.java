@@ -2,9 +2,11 @@ package io.pontoon.node.replica.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
@@ -312,6 +314,37 @@ final class GroupIndexesTest {
     assertTrue(usage.heapLeft() < 0);
     turn();
     assertEquals(0, usage.total().heapBytes());
+  }
+
+  @Test
+  void indexesThatOutgrowTheMachineAreSuspendedUntilTheyFit() {
+    long machine = 40 << 20;
+    int count = 30;
+    long peak = 0;
+    usage = new SearchUsage(1 << 30, bytes -> usage.total().indexBytes() + bytes <= machine);
+    start(Collections.nCopies(count, "SCHEMA t TEXT"));
+    settle();
+    store.run("HSET", "small", "t", "word");
+    store.run("HSET", "large", "t", words(0, 100_000, " "));
+    while (turn()) {
+      peak = Math.max(peak, usage.total().indexBytes());
+    }
+    assertTrue(peak < machine + machine / 8, peak + " bytes");
+    List<LiveIndex> suspended =
+        IntStream.range(0, count).mapToObj(this::index).filter(LiveIndex::hasFailed).toList();
+    assertTrue(!suspended.isEmpty() && suspended.size() < count, suspended.size() + " indexes");
+    String error = assertThrows(SearchException.class, suspended.getFirst()::requireIntact).reply();
+    assertTrue(error.startsWith("OOM "), error);
+
+    store.run("DEL", "large");
+    for (long second = 0; second < 60; second++) {
+      settle();
+      lane.tick(second * 1_000_000_000);
+    }
+    for (int i = 0; i < count; i++) {
+      index(i).requireIntact();
+      assertEquals(1, index(i).index().size());
+    }
   }
 
   @Test

@@ -60,6 +60,7 @@ final class LaneReports {
   private final LaneSnapshots snapshots;
   private final Consumer<Runnable> later;
   private final Map<Integer, SnapshotSize> sizes = new TreeMap<>();
+  private final List<Integer> shrunk = new ArrayList<>();
   private Told[] told = {};
   private List<ReplicaStatus> open;
   private int next;
@@ -105,6 +106,7 @@ final class LaneReports {
       next = 0;
       sessions = 0;
       snapshotSpace = SnapshotSpace.NONE;
+      shrunk.clear();
       followerHealth = new FollowerHealth(parts.heartbeat().view());
     }
     long share = replicas.size() * Math.min(since, ROUND_NANOS) / ROUND_NANOS;
@@ -114,9 +116,12 @@ final class LaneReports {
       sessions += replica.machine().sessions();
       ReplicaStatus status = status(replica);
       open.add(status);
-      snapshotSpace =
-          snapshotSpace.plus(
-              SnapshotSpace.of(replica.machine().storedBytes(), status.snapshotBytes()));
+      SnapshotSpace own =
+          SnapshotSpace.of(replica.machine().snapshotBytes(), status.snapshotBytes());
+      snapshotSpace = snapshotSpace.plus(own);
+      if (own.hasShrunk()) {
+        shrunk.add(replica.group());
+      }
       followerHealth.add(status, replica::ageBehind);
     }
     if (next >= replicas.size()) {
@@ -151,6 +156,7 @@ final class LaneReports {
             followerHealth.critical(),
             followerHealth.lagMillis(),
             snapshotSpace,
+            List.copyOf(shrunk),
             List.copyOf(open));
     open = null;
   }

@@ -2,6 +2,7 @@ package io.pontoon.node.lane;
 
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.node.lane.capacity.SnapshotSpace;
 import io.pontoon.node.lane.wire.SnapshotChunk;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -232,9 +233,23 @@ final class OutgoingSnapshots {
         }
         readNext(stream);
       }
-      case LATER, LOADING -> {}
+      case LATER -> renew(stream);
+      case LOADING -> {}
       case ARRIVED -> end(stream, true);
       case FAILED -> end(stream, false);
+    }
+  }
+
+  /** A follower that has no room for this snapshot may have it for one made after a deletion. */
+  private void renew(Stream stream) {
+    Replica replica = stream.replica;
+    if (!SnapshotSpace.of(replica.machine().snapshotBytes(), stream.size).hasShrunk()) {
+      return;
+    }
+    if (!replica.snapshots().newest().equals(stream.id)) {
+      end(stream, false);
+    } else if (!replica.snapshots().isUnderWay()) {
+      replica.snapshots().want();
     }
   }
 

@@ -80,21 +80,40 @@ public final class ReplicaDiskSpace implements LogSpace {
   /**
    * A short disk keeps its reserve for the entries that free space. But if the group depends on
    * short disks, its leader has stopped proposing others, and those that it did propose are in the
-   * way of every deletion.
+   * way of every deletion. Entries that were committed without this replica may be far more than
+   * its disk holds, so it borrows only a part of the reserve for them.
    */
   @Override
   public boolean accepts(Replica replica, Message.Append append) {
     long submitted = wal.submittedBytes();
     if (wal.isStalled() || !disk.takesDeletions(append.bytes(), submitted)) {
       return false;
-    } else if (disk.takesCommands(0, submitted) || lacksMajority(replica, SHORT)) {
+    } else if (disk.takesCommands(0, submitted)) {
+      return true;
+    }
+    boolean isCommitted = append.previousIndex() + append.entries().size() <= append.commit();
+    if (!isCommitted && lacksMajority(replica, disk.state() == EXHAUSTED ? EXHAUSTED : SHORT)) {
       return true;
     }
     return switch (EntryDiskEffect.of(append.entries(), replica.machine())) {
       case FREES -> true;
-      case MOVES, MIXED -> disk.takesMoves(append.bytes(), submitted);
-      case ADDS -> false;
+      case MOVES, MIXED ->
+          disk.takesMoves(append.bytes(), submitted) || borrows(replica, append.bytes());
+      case ADDS -> borrows(replica, append.bytes());
     };
+  }
+
+  private boolean borrows(Replica replica, long bytes) {
+    return lacksMajority(replica, SHORT) && disk.lend(bytes, hasUnreachableVoter(replica));
+  }
+
+  private boolean hasUnreachableVoter(Replica replica) {
+    for (int voter : replica.config().voters()) {
+      if (voter != replica.replica() && !heartbeat.view().isHeard(replica.info().nodeOf(voter))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -102,13 +121,16 @@ public final class ReplicaDiskSpace implements LogSpace {
    * than the replica has now may take the reserve only if the group depends on short disks.
    */
   DiskSpace.Claim claimReceived(Replica replica, long bytes) {
-    long growth = bytes - replica.machine().storedBytes();
+    long growth = bytes - replica.machine().snapshotBytes();
+    if (!disk.takesSnapshot(bytes)) {
+      return null;
+    }
     boolean fits =
         growth <= 0
             || disk.hasSpare(growth)
             || replica.group() == GroupInfo.META
-            || (replica.config().isVoter(replica.replica()) && lacksMajority(replica, SHORT));
-    return fits && disk.takesSnapshot(bytes) ? disk.claim(bytes) : null;
+            || (replica.config().isVoter(replica.replica()) && borrows(replica, growth));
+    return fits ? disk.claim(bytes) : null;
   }
 
   @Override

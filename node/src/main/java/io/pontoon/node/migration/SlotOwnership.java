@@ -304,6 +304,23 @@ public final class SlotOwnership implements OwnedSlots {
     return Objects.hash(crc.getValue(), sinceSum, lastChange, outgoing, incoming, confirmed);
   }
 
+  /** The length of what {@link #write} returns. */
+  public int writtenBytes() {
+    if (isPlain()) {
+      return 0;
+    }
+    return 1
+        + 8
+        + states.length
+        + 1
+        + (since == null ? 0 : Slots.COUNT * 8)
+        + 4
+        + outgoing.size() * (4 + 4 + 8)
+        + 4
+        + incoming.size() * (4 + 4 + 8 + 8 + 4)
+        + (confirmed == null ? 0 : Slots.COUNT / Byte.SIZE);
+  }
+
   /** All of it as bytes, for a snapshot and for the digest; empty when nothing has ever moved. */
   public byte[] write() {
     if (isPlain()) {
@@ -313,18 +330,7 @@ public final class SlotOwnership implements OwnedSlots {
         confirmed == null
             ? new byte[0]
             : Arrays.copyOf(confirmed.toByteArray(), Slots.COUNT / Byte.SIZE);
-    ByteBuffer out =
-        ByteBuffer.allocate(
-            1
-                + 8
-                + states.length
-                + 1
-                + (since == null ? 0 : Slots.COUNT * 8)
-                + 4
-                + outgoing.size() * (4 + 4 + 8)
-                + 4
-                + incoming.size() * (4 + 4 + 8 + 8 + 4)
-                + slots.length);
+    ByteBuffer out = ByteBuffer.allocate(writtenBytes());
     out.put(VERSION).putLong(lastChange).put(states).put((byte) (since == null ? 0 : 1));
     for (int slot = 0; since != null && slot < Slots.COUNT; slot++) {
       out.putLong(since.get(slot));

@@ -31,6 +31,9 @@ public final class LogRetention {
 
   private static final int PENDING_MAX = 16;
 
+  /** A state that has shrunk by less than this is not worth a snapshot. */
+  private static final long SHRUNK_BYTES = 64 << 10;
+
   /**
    * The most bytes of uncommitted entries that are copied to the end of the WAL to free an old
    * segment. The copy must be atomic, so this is well below the WAL's limit for an atomic write.
@@ -99,6 +102,12 @@ public final class LogRetention {
   /** Whether the log was truncated although an absent member needed it. */
   private boolean abandoned;
 
+  /** The largest size of the state since a follower with a full disk began to lag. */
+  private long bytesWhileFull;
+
+  /** Whether the state has shrunk since then, so that no entries are kept for that follower. */
+  private boolean skipsFull;
+
   private boolean disturbed;
   private long disturbedAt;
 
@@ -165,6 +174,7 @@ public final class LogRetention {
 
   void tick() {
     observeMembers();
+    observeFullFollowers();
     while (!pending.isEmpty()) {
       long end = pending.element().id().index();
       Holder holder = holder(end);
@@ -246,18 +256,49 @@ public final class LogRetention {
     }
   }
 
+  /** Without a snapshot, a full follower would never get past the entries that it has refused. */
+  private void observeFullFollowers() {
+    if (!raft.leads() || !hasLaggingFullFollower()) {
+      bytesWhileFull = 0;
+      skipsFull = false;
+      return;
+    }
+    long bytes = replica.machine().storedBytes();
+    if (bytes < bytesWhileFull - bytesWhileFull / 4 - SHRUNK_BYTES) {
+      bytesWhileFull = 0;
+      skipsFull = true;
+      replica.snapshots().want();
+    }
+    bytesWhileFull = Math.max(bytesWhileFull, bytes);
+  }
+
+  private boolean hasLaggingFullFollower() {
+    GroupConfig config = raft.config();
+    boolean isAnyFull = false;
+    for (int i = 0; i < config.size(); i++) {
+      isAnyFull |= isFull(config.member(i));
+    }
+    return isAnyFull
+        && raft.status().followers().stream()
+            .anyMatch(each -> isFull(each.replica()) && each.match() < replica.appliedIndex());
+  }
+
+  private boolean isFull(int member) {
+    return host.logSpace().isFull(replica.info().nodeOf(member));
+  }
+
   private Holder holder(long index) {
     if (!raft.leads()) {
       return disturbed ? Holder.ABSENT : Holder.NOBODY;
     }
     Holder holder = Holder.NOBODY;
     for (Status.Follower follower : raft.status().followers()) {
-      if (follower.match() < index) {
+      if (follower.match() < index && !(skipsFull && isFull(follower.replica()))) {
         // A full disk takes no entries that add data, but it takes a snapshot once they are
         // deleted.
         if (follower.answering()
             && raft.isHeard(follower.replica())
-            && !host.logSpace().isFull(replica.info().nodeOf(follower.replica()))) {
+            && !isFull(follower.replica())) {
           return Holder.CATCHING_UP;
         }
         holder = Holder.ABSENT;

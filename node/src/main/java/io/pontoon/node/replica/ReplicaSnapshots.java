@@ -168,7 +168,7 @@ public final class ReplicaSnapshots {
     } else if (underWay == null
         && !postponed
         && areDue()
-        && host.mayWriteSnapshot(replica.machine().storedBytes())
+        && host.mayWriteSnapshot(replica.machine().snapshotBytes())
         && (replica.appliedIndex() > newest.index() || rotten)
         && hasTurn()) {
       begin();
@@ -224,7 +224,7 @@ public final class ReplicaSnapshots {
 
   /** A script may run for hours, or never end while its group has no majority. */
   private boolean isDueFromLog() {
-    long bytes = replica.machine().storedBytes() + cost.bytes();
+    long bytes = replica.machine().snapshotBytes() + cost.bytes();
     return wanted
         && !rotten
         && replica.now() - fromLogAt >= 0

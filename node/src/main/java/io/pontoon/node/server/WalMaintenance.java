@@ -46,9 +46,6 @@ final class WalMaintenance {
   /** The syncs of a snapshot cost about as much as writing so many bytes. */
   private static final long SNAPSHOT_OVERHEAD = 256 << 10;
 
-  /** A snapshot's file that exceeds its data by less than this is not worth replacing. */
-  private static final long SHRUNK_BYTES = 16 << 10;
-
   /** Freed segments are kept for reuse up to one in so many parts of the log's bound. */
   private static final int SPARE_PART = 4;
 
@@ -219,12 +216,7 @@ final class WalMaintenance {
   /** A snapshot of a group that has shrunk frees space, even if it truncates no log. */
   private void replaceLargeSnapshots() {
     for (Lane lane : lanes.all()) {
-      for (ReplicaStatus replica : lane.report().replicas()) {
-        if (replica.snapshotBytes()
-            > replica.dataBytes() + replica.dataBytes() / 4 + SHRUNK_BYTES) {
-          lanes.wantSnapshot(replica.group());
-        }
-      }
+      lane.report().shrunk().forEach(lanes::wantSnapshot);
     }
   }
 

@@ -18,6 +18,9 @@ public final class DiskSpace {
   /** New cold data takes its files, as much reserve for rewriting them, and a snapshot. */
   private static final int COPIES_OF_COLD = 3;
 
+  /** Data takes up to three times its size, so that this part of the reserve leaves some. */
+  private static final int LENT_PART = 4;
+
   private static final long VOTING_BYTES = 1 << 20;
 
   /** How long to wait for snapshots to free space before clients get an error. */
@@ -111,6 +114,7 @@ public final class DiskSpace {
   private final long votingBytes;
   private final AtomicLong claimed = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
+  private final ReserveLoans loans = new ReserveLoans();
   private final PeerDiskSpace peers = new PeerDiskSpace();
   private volatile Limits limits =
       new Limits(
@@ -188,8 +192,9 @@ public final class DiskSpace {
     // Each byte of data goes into the log and into a snapshot, and with tiering into a cold file.
     long dataBytes = isShort ? 0 : (spare + segmentBytes) / (isTiered ? 3 : 2);
     byte state = isShort ? PeerDiskSpace.SHORT : PeerDiskSpace.ENOUGH;
+    boolean lags = loans.measured(isShort, now);
     if (isShort && (!found.cuttable || now - shortSince > SNAPSHOT_WAIT_NANOS)) {
-      boolean isExhausted = moveBytes < 0 || (moveBytes == 0 && !isFreeing);
+      boolean isExhausted = lags || moveBytes < 0 || (moveBytes == 0 && !isFreeing);
       state = isExhausted ? PeerDiskSpace.EXHAUSTED : PeerDiskSpace.HOPELESS;
     }
     limits =
@@ -323,6 +328,15 @@ public final class DiskSpace {
    */
   public long room() {
     return limits.room;
+  }
+
+  /**
+   * Lets a lagging replica add so many bytes of data to the reserve; false if it has had its part.
+   *
+   * @param isUrgent whether its group may have no majority until it has caught up
+   */
+  public boolean lend(long bytes, boolean isUrgent) {
+    return loans.take(bytes, segmentBytes + (isUrgent ? limits.reserved / LENT_PART : 0));
   }
 
   /** Whether so many bytes can be written without touching the reserve. */

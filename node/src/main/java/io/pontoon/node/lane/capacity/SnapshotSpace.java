@@ -16,6 +16,9 @@ public record SnapshotSpace(
     long totalBytes, long largestBytes, long addedBytes, long overlapBytes, long freedBytes) {
   public static final SnapshotSpace NONE = new SnapshotSpace(0, 0, 0, 0, 0);
 
+  /** A snapshot's file that exceeds its data by less than this is not worth replacing. */
+  private static final long SHRUNK_BYTES = 16 << 10;
+
   /**
    * The space for one replica. {@code fileBytes} is the size of its snapshot file, and is negative
    * right after a snapshot, until that size has been looked up.
@@ -40,6 +43,11 @@ public record SnapshotSpace(
   public SnapshotSpace grownBy(long bytes) {
     return new SnapshotSpace(
         totalBytes + bytes, largestBytes + bytes, addedBytes + bytes, overlapBytes, freedBytes);
+  }
+
+  /** Whether these snapshots are worth writing only for the space that they free. */
+  public boolean hasShrunk() {
+    return freedBytes > totalBytes / 4 + SHRUNK_BYTES;
   }
 
   /** The free space with which all these snapshots can be written, one after the other. */

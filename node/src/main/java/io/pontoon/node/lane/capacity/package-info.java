@@ -38,6 +38,9 @@
  * they have added data or used their part of the reserve; deletions leave only the space of
  * snapshots that are being written.
  *
+ * <p>A short follower takes entries that add data only if its group cannot commit without it.
+ * Otherwise it lags, and gets a snapshot once the data has shrunk.
+ *
  * <p>With tiering, the reserve can take a second copy of all cold values, which removals may
  * rewrite, and each entry bounds what one write may copy or pad. If apply still finds neither
  * memory nor disk space, its lane waits in {@code NodeTier.awaitRoom}. It reads nothing meanwhile,

@@ -17,6 +17,7 @@ import java.util.List;
  * @param degraded led groups of which a voter is away
  * @param critical those of them that stop when one more voter goes
  * @param lagMillis age of the oldest entry that a voter lacks though it answers
+ * @param shrunk the groups whose next snapshot would be much smaller than the one on disk
  * @param replicas every replica of the lane
  */
 public record LaneReport(
@@ -34,7 +35,9 @@ public record LaneReport(
     int critical,
     long lagMillis,
     SnapshotSpace snapshotSpace,
+    List<Integer> shrunk,
     List<ReplicaStatus> replicas) {
   public static final LaneReport NOTHING =
-      new LaneReport(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, SnapshotSpace.NONE, List.of());
+      new LaneReport(
+          0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, SnapshotSpace.NONE, List.of(), List.of());
 }

@@ -3,11 +3,17 @@ package io.pontoon.tests.sim.tier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.lane.Lane;
+import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.tests.sim.SimNode;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -244,6 +250,77 @@ final class FullDiskTest extends TierScenario {
         .forEach(job -> assertEquals(VALUE_BYTES + 1, job.length()));
     await("room", () -> call("SET another value").equals("+OK"));
     audit();
+  }
+
+  /** The others commit without it, so it must not catch up when they become full too. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4})
+  void aReplicaWithASmallerDiskKeepsItsReserve(int divisor) {
+    startTiered(2);
+    world.nodes().forEach(node -> node.disk().resize(DISK_BYTES));
+    SimNode small = world.nodes().getLast();
+    small.disk().resize(DISK_BYTES / divisor);
+    world.nodes().forEach(node -> node.restartWith(config -> config));
+    await("a write", () -> call("SET first 1").equals("+OK"));
+    String queue = key(1);
+    fillQueue(queue);
+    pass(10 * SECOND);
+    world.nodes().forEach(node -> node.restartWith(config -> config));
+    await("the restart", () -> call("LLEN " + queue).equals(":" + jobs));
+    pass(10 * SECOND);
+    assertTrue(small.disk().freeBytes() > MEMORY_MAX, small.disk().freeBytes() + " bytes free");
+
+    check("FLUSHALL", "+OK");
+    awaitLong("all replicas", () -> call("CONSISTENCY ALL LLEN " + queue).equals(":0"));
+    audit();
+  }
+
+  @Test
+  void aFullReplicaCatchesUpAfterADeletionWhileTheOthersHaveSpace() {
+    startTiered(
+        2,
+        config ->
+            config
+                .with(NodeConfig.WAL_BYTES_MAX, 256L << 20)
+                .with(NodeConfig.SNAPSHOT_AFTER_BYTES, 64L << 20));
+    SimNode small = world.nodes().getLast();
+    small.disk().resize(DISK_BYTES / 3);
+    small.restartWith(config -> config);
+    await("a write", () -> call("SET first 1").equals("+OK"));
+    String queue = key(1);
+    for (int from = 0; from < KEYS; from += 100) {
+      checkEach(from, from + 100, i -> "RPUSH " + queue + " " + value(i), i -> ":" + (i + 1));
+      pass(200 * MILLI);
+    }
+    pass(5 * SECOND);
+    assertTrue(usage(small).coldBytes() < DATA_BYTES / 2, "it has all data");
+
+    check("DEL " + queue, ":1");
+    awaitLong("all replicas", () -> call("CONSISTENCY ALL LLEN " + queue).equals(":0"));
+    audit();
+  }
+
+  /** The disk's reserve relies on this. After a move the table of slots exceeds this data. */
+  @Test
+  void aSnapshotIsNoLargerThanItsEstimate() {
+    startTiered(2);
+    String moved = key(1);
+    check("SET " + moved + " 1", "+OK");
+    move(moved);
+    await("the move", () -> groupOf(moved) == 2);
+    pass(SECOND);
+    for (Lane lane : leader(2).core().lanes().all()) {
+      for (int i = 0; i < lane.replicas().size(); i++) {
+        StateMachine machine = lane.replicas().at(i).machine();
+        StateMachine.SnapshotSource source = machine.snapshot();
+        long bytes =
+            Stream.generate(source::next)
+                .takeWhile(Objects::nonNull)
+                .mapToLong(block -> block.length)
+                .sum();
+        assertTrue(bytes <= machine.snapshotBytes() + (4 << 10), bytes + " bytes");
+      }
+    }
   }
 
   /** Another program leaves less than the next snapshot needs, and then slightly more. */

@@ -206,7 +206,15 @@ public final class SimNode extends SimProcess {
    * hold half of an entry, because apply reads and writes cold files.
    */
   boolean hasFailed() {
-    return distrusted || (isUp() && processRun().isDark());
+    return distrusted || (isUp() && processRun().isDark()) || hasFailedWhileStopping();
+  }
+
+  /** A node reports no failure once it is stopping, but its lane closes all the same. */
+  private boolean hasFailedWhileStopping() {
+    return stopping
+        && core != null
+        && tiering.isDamaged()
+        && core.lanes().all().stream().anyMatch(Lane::isClosed);
   }
 
   /** Null while it is down. */

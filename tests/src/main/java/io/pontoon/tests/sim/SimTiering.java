@@ -80,12 +80,12 @@ public final class SimTiering {
     }
     long hotMax = random.magnitude(16 << 10, HOT_MAX);
     // With less, a node syncs a file for most commands. So slow a follower would be a second fault.
-    boolean hasOutages = world.plan().has(FaultKind.OUTAGES);
+    boolean mustKeepUp = world.plan().has(FaultKind.OUTAGES) || world.plan().isPlacementOnly();
     TierLimits lowered =
         new TierLimits(
             limits.memoryMax(),
             limits.dataMax(),
-            Math.min(limits.hotMax(), hasOutages ? HOT_MAX : hotMax),
+            Math.min(limits.hotMax(), mustKeepUp ? HOT_MAX : hotMax),
             (int) random.magnitude(1, SHORTEST_COLD_MAX),
             random.magnitude(4 << 10, 64 << 10));
     world.say(() -> node + " has " + lowered);
@@ -165,6 +165,10 @@ public final class SimTiering {
       }
     }
     return true;
+  }
+
+  boolean isDamaged() {
+    return isDamaged;
   }
 
   /** Whether the node has stopped for the damage that was injected. Counts such stops. */

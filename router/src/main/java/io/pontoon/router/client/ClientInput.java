@@ -51,7 +51,11 @@ final class ClientInput {
             if (bytes < 0) {
               large.giveBack(-bytes);
             }
-            return bytes < 0 || large.take(bytes);
+            boolean isTaken = bytes < 0 || large.take(bytes);
+            if (!isTaken && large.couldTake(bytes)) {
+              large.refused(connections.loop().now());
+            }
+            return isTaken;
           }
 
           @Override

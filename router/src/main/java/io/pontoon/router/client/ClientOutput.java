@@ -50,6 +50,9 @@ final class ClientOutput {
   /** When the socket last took bytes, or the output began to pile up. */
   private long movedAt;
 
+  /** How much of its present buffer the socket had taken at the last {@link #isStuck}. */
+  private long seenProgress;
+
   private boolean discarded;
   private long dropped;
 
@@ -71,6 +74,11 @@ final class ClientOutput {
     return longBytes + replies.readyLongBytes(LongReply.FROM);
   }
 
+  /** Whether it holds heap for a reply that does not count for {@code maxmemory-clients}. */
+  boolean hasLongReply() {
+    return longBytes > 0;
+  }
+
   boolean hasBacklog() {
     return !backlog.isEmpty();
   }
@@ -89,7 +97,11 @@ final class ClientOutput {
 
   /** Whether the client has much to read, and has read nothing for so many nanoseconds. */
   boolean isStuck(long now, long nanos) {
-    return count() > STUCK_BYTES && now - movedAt > nanos;
+    ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
+    long progress = buffer == null ? 0 : buffer.currentProgress();
+    movedAt = progress == seenProgress ? movedAt : now; // A slow link needs long for one piece.
+    seenProgress = progress;
+    return count() + longBytes > STUCK_BYTES && now - movedAt > nanos;
   }
 
   /**

@@ -111,7 +111,7 @@ final class Connections implements RouterLoop.Front {
     leaving.removeIf(ClientConnection::hasLeft);
     if (loop.clients().unsentBytes() > loop.limits().unsentBytes()) {
       disconnectLargest();
-    } else if (loop.clusterClient().large().isStarved()) {
+    } else if (loop.clusterClient().large().isStarved(now)) {
       disconnectStuck(now);
     } else {
       stuckNanos = FIRST_STUCK_NANOS;
@@ -224,15 +224,16 @@ final class Connections implements RouterLoop.Front {
    */
   private void disconnectStuck(long now) {
     long step = loop.limits().unsentBytes() / 8;
-    if (loop.clients().unsentBytes() <= step) {
-      return;
-    }
+    boolean isMuch = loop.clients().unsentBytes() > step;
     long freed = 0;
     for (ClientConnection each : List.copyOf(connections)) {
-      if (freed <= step
-          && each.output().isStuck(now, stuckNanos)
+      ClientOutput output = each.output();
+      if (output.isStuck(now, stuckNanos)
+          && freed <= step
+          && (isMuch || output.hasLongReply())
           && !each.client().state().noEvict) {
-        freed += each.output().count();
+        freed += output.unsent();
+        loop.clusterClient().transfers().onStuckClient();
         stuckNanos = NEXT_STUCK_NANOS;
         loop.counters().evictedClients().increment();
         each.client()

@@ -10,6 +10,7 @@ import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.ReplySource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -59,6 +60,9 @@ final class Downloads {
 
   /** This loop's part of {@link LargeLimits#isStarved}. */
   private boolean isStarved;
+
+  /** The replies that were announced before this time have waited behind a stuck client. */
+  private long stuckAt = Long.MIN_VALUE;
 
   private record Name(int node, int group, long id) {}
 
@@ -131,6 +135,9 @@ final class Downloads {
       return;
     }
     List<Download> inOrder = new ArrayList<>(waiting);
+    if (waiting.stream().anyMatch(each -> each.began <= stuckAt)) {
+      Collections.reverse(inOrder);
+    }
     inOrder.sort(Comparator.comparing(each -> each.account.isBehind()));
     boolean isQueueBlocked = false;
     boolean isReaderBlocked = false;
@@ -160,6 +167,14 @@ final class Downloads {
       isStarved = starves;
       cluster.large().starvedChanged(starves);
     }
+  }
+
+  /**
+   * Called when a client is disconnected for not reading. Those that wait now may be of its kind,
+   * and each takes a second to show it. So the newest replies go first until these are gone.
+   */
+  void onStuckClient(long now) {
+    stuckAt = now;
   }
 
   /**

@@ -94,6 +94,11 @@ public final class LargeTransfers {
     }
   }
 
+  /** See {@link Downloads#onStuckClient}. */
+  public void onStuckClient() {
+    downloads.onStuckClient(cluster.now());
+  }
+
   void onPause(int node, PeerPauses.Pause pause) {
     pauses.onPause(node, pause, cluster.now());
   }

@@ -38,6 +38,9 @@ final class ReadRun {
    */
   private static final int HELD_BYTES_MAX = 1024;
 
+  /** A run ends once the nodes hold so many bytes for it, since its client may never read them. */
+  private static final int ANNOUNCED_BYTES_MAX = 512 << 10;
+
   /** While parts keep being repeated, up to so many runs in a row are not continued. */
   private static final int PAUSED_RUNS_MAX = 32;
 
@@ -59,6 +62,7 @@ final class ReadRun {
   private long latestIndex = -1;
 
   private boolean isHolding = true;
+  private long announcedBytes;
 
   /**
    * Executes the reads that need linked keys. Null unless some read may need such keys, and can get
@@ -452,6 +456,22 @@ final class ReadRun {
     @Override
     public boolean isReady() {
       return isDiscarded() || (isNext(this) && step.consumer().isReady());
+    }
+
+    @Override
+    public boolean isBehind() {
+      return step.consumer().isBehind();
+    }
+
+    @Override
+    public void onAnnounced(int bytes) {
+      if (!isDiscarded()) {
+        step.consumer().onAnnounced(bytes);
+        announcedBytes += bytes;
+        if (announcedBytes > ANNOUNCED_BYTES_MAX && place + 1 < valid) {
+          endAt(place + 1);
+        }
+      }
     }
 
     @Override

@@ -249,6 +249,14 @@ public final class PendingReply implements ReplySink, Timing, ReplyConsumer {
     return owner != null && !owner.isClosed() && owner.transport().unsentBytes() > 0;
   }
 
+  /** Its wait for the router's heap says nothing about the load on the groups. */
+  @Override
+  public void onAnnounced(int bytes) {
+    if (owner != null) {
+      owner.admission().deferred();
+    }
+  }
+
   @Override
   public boolean takesSlices() {
     return delay == null && copies(false) == 1;

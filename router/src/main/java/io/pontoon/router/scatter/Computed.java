@@ -50,6 +50,11 @@ final class Computed implements ReplySink, ReplyConsumer {
   }
 
   @Override
+  public void onAnnounced(int bytes) {
+    sink.consumer().onAnnounced(bytes);
+  }
+
+  @Override
   public void onHeldByNode() {
     giveBack();
   }

@@ -341,13 +341,15 @@ class LargeRepliesTest {
     }
   }
 
-  /**
-   * Their unread replies fill the heap, but stay below {@code maxmemory-clients}. More than sixteen
-   * such clients would also make the router shed the commands from their address.
-   */
+  /** Their unread replies fill the heap, but stay below {@code maxmemory-clients}. */
   @ParameterizedTest
-  @CsvSource({"1, GET @string", "16, GETRANGE @string 0 999999"})
-  void clientsThatDoNotReadKeepNoReplyAndNoElementFromOthers(int depth, String read) {
+  @CsvSource({
+    "12, 1, GET @string",
+    "12, 16, GETRANGE @string 0 999999",
+    "1, 1, MGET @string @string @string @string",
+    "80, 16, GETRANGE @string 0 999999"
+  })
+  void clientsThatDoNotReadKeepNoReplyAndNoElementFromOthers(int clients, int depth, String read) {
     List<List<String>> pipeline = Collections.nCopies(depth, cases.words(read));
     String element = LargeReadCases.element(0).repeat(16);
     List<RespConnection> idle = new ArrayList<>();
@@ -356,7 +358,7 @@ class LargeRepliesTest {
         client.ask("RPUSH", "{jobs}:next", element);
         leaving.send("BLPOP", "jobs", "0");
         awaitBlocked(client, 1);
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < clients; i++) {
           idle.add(cluster.connect());
           send(idle.getLast(), pipeline);
         }

@@ -700,7 +700,13 @@ public final class GroupLink {
   private void settlePart(Batch batch, GroupReply reply, ReplyTimes times) {
     deliver(batch, reply, times);
     batch.deadline = times.now() + settings.deadline(); // the rest had to wait for these replies
-    groupQueue.dropFirst(batch, reply.count());
+    int end = reply.count();
+    // Reads that nobody needs any more must not keep the node busy. One stays, for the batch's end.
+    while (end < batch.count() - 1 && batch.sink(end).consumer().isDiscarded()) {
+      meters.settled().add(1);
+      batch.sink(end++).onError(Failure.busy(group));
+    }
+    groupQueue.dropFirst(batch, end);
     groupQueue.takeBackRead(batch);
   }
 

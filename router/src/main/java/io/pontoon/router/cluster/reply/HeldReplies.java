@@ -149,6 +149,7 @@ public final class HeldReplies {
   /** Records a reply that a node holds. Returns the round in which its heap will be reserved. */
   public int announce(int length) {
     announced += length;
+    consumer.onAnnounced(length);
     return round;
   }
 

@@ -41,6 +41,8 @@ public final class LargeLimits {
   /** The inline limit while clients are slow to read. */
   private static final int INLINE_WHILE_UNSENT = 256 << 10;
 
+  private static final long REFUSED_NANOS = 1_000_000_000;
+
   private final long heap;
   private final int pieceBytes;
   private final int wholeMax;
@@ -53,6 +55,7 @@ public final class LargeLimits {
   private final AtomicLong parked = new AtomicLong();
   private final AtomicLong output = new AtomicLong();
   private final AtomicInteger starvedLoops = new AtomicInteger();
+  private final AtomicLong starvedUntil = new AtomicLong(Long.MIN_VALUE);
 
   public LargeLimits(int pieceBytes, long heap) {
     this.heap = heap;
@@ -164,9 +167,17 @@ public final class LargeLimits {
     starvedLoops.addAndGet(isStarved ? 1 : -1);
   }
 
-  /** Whether a client that has read all its replies has long been waiting for room for the next. */
-  public boolean isStarved() {
-    return starvedLoops.get() > 0;
+  /** Called when a command is refused for now. Its client will probably send it again. */
+  public void refused(long now) {
+    starvedUntil.set(now + REFUSED_NANOS);
+  }
+
+  /**
+   * Whether a client that has read all its replies has long been waiting for room for the next, or
+   * a command has just found no room.
+   */
+  public boolean isStarved(long now) {
+    return starvedLoops.get() > 0 || now < starvedUntil.get();
   }
 
   /** The bytes that are taken or parked. */

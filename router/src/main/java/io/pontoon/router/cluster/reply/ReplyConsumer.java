@@ -52,6 +52,9 @@ public interface ReplyConsumer {
   /** Called when the command has been executed, and its node holds the reply. */
   default void onHeldByNode() {}
 
+  /** Called on the consumer of a whole reply when a node holds so many bytes of it. */
+  default void onAnnounced(int bytes) {}
+
   /** Whether {@link #continueWith} is supported. */
   default boolean takesSlices() {
     return false;

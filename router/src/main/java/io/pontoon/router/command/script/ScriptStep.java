@@ -136,6 +136,16 @@ abstract class ScriptStep extends Step {
       public boolean isReady() {
         return next.isReady();
       }
+
+      @Override
+      public boolean isBehind() {
+        return next.isBehind();
+      }
+
+      @Override
+      public void onAnnounced(int bytes) {
+        next.onAnnounced(bytes);
+      }
     };
   }
 

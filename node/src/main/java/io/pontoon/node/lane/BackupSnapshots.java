@@ -128,7 +128,7 @@ final class BackupSnapshots {
 
   private void take(
       Replica replica, Transactions.Id backup, BackupRequest request, PeerChannel from, long now) {
-    long bytes = replica.machine().snapshotBytes();
+    long bytes = replica.snapshots().expectedBytes();
     // A snapshot of this group that is under way gives its space to the new one.
     if (!parts.diskSpace().own().takesSnapshot(replica.snapshots().isUnderWay() ? 0 : bytes)) {
       String text = "the disk of node " + nodeId + " has no room for a snapshot of its groups";

@@ -117,7 +117,7 @@ final class LaneReports {
       ReplicaStatus status = status(replica);
       open.add(status);
       SnapshotSpace own =
-          SnapshotSpace.of(replica.machine().snapshotBytes(), status.snapshotBytes());
+          SnapshotSpace.of(replica.snapshots().expectedBytes(), status.snapshotBytes());
       snapshotSpace = snapshotSpace.plus(own);
       if (own.hasShrunk()) {
         shrunk.add(replica.group());

@@ -1,10 +1,10 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.node.lane.replicas.LaneReplicas;
-import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.store.Tiering;
 import io.pontoon.node.store.cold.TierUsage;
+import io.pontoon.node.tier.NodeTier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

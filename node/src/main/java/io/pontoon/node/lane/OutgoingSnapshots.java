@@ -243,7 +243,7 @@ final class OutgoingSnapshots {
   /** A follower that has no room for this snapshot may have it for one made after a deletion. */
   private void renew(Stream stream) {
     Replica replica = stream.replica;
-    if (!SnapshotSpace.of(replica.machine().snapshotBytes(), stream.size).hasShrunk()) {
+    if (!SnapshotSpace.of(replica.snapshots().expectedBytes(), stream.size).hasShrunk()) {
       return;
     }
     if (!replica.snapshots().newest().equals(stream.id)) {

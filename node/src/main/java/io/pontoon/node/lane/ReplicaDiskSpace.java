@@ -121,7 +121,7 @@ public final class ReplicaDiskSpace implements LogSpace {
    * than the replica has now may take the reserve only if the group depends on short disks.
    */
   DiskSpace.Claim claimReceived(Replica replica, long bytes) {
-    long growth = bytes - replica.machine().snapshotBytes();
+    long growth = bytes - replica.snapshots().expectedBytes();
     if (!disk.takesSnapshot(bytes)) {
       return null;
     }

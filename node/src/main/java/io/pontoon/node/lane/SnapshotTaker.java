@@ -100,7 +100,7 @@ final class SnapshotTaker {
   }
 
   void begin(Replica replica, SnapshotId id, StateMachine.SnapshotSource source) {
-    DiskSpace.Claim claim = diskSpace.claim(replica.machine().snapshotBytes());
+    DiskSpace.Claim claim = diskSpace.claim(replica.snapshots().expectedBytes());
     Task task = new Task(replica, id, source, claim, clock.monotonicNanos());
     if (source instanceof SnapshotFromLog(SnapshotId base)) {
       task.copy = new SnapshotCopy(parts, base, id.index(), replica.machine()::fresh);

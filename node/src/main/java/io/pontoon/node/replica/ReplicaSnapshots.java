@@ -98,6 +98,14 @@ public final class ReplicaSnapshots {
     return newest;
   }
 
+  /** The disk space for a snapshot of the present state, which has more than its data. Cheap. */
+  public long expectedBytes() {
+    long bytes = replica.machine().storedBytes();
+    return replica.machine() instanceof KeyspaceStateMachine machine
+        ? bytes + machine.slots().table().writtenBytes() + machine.slots().mailboxes().noticeBytes()
+        : bytes;
+  }
+
   public boolean isUnderWay() {
     return underWay != null;
   }
@@ -168,7 +176,7 @@ public final class ReplicaSnapshots {
     } else if (underWay == null
         && !postponed
         && areDue()
-        && host.mayWriteSnapshot(replica.machine().snapshotBytes())
+        && host.mayWriteSnapshot(expectedBytes())
         && (replica.appliedIndex() > newest.index() || rotten)
         && hasTurn()) {
       begin();
@@ -224,7 +232,7 @@ public final class ReplicaSnapshots {
 
   /** A script may run for hours, or never end while its group has no majority. */
   private boolean isDueFromLog() {
-    long bytes = replica.machine().snapshotBytes() + cost.bytes();
+    long bytes = expectedBytes() + cost.bytes();
     return wanted
         && !rotten
         && replica.now() - fromLogAt >= 0

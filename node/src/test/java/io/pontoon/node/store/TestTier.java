@@ -2,12 +2,12 @@ package io.pontoon.node.store;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
-import io.pontoon.node.lane.tier.ColdDirectory;
-import io.pontoon.node.lane.tier.NodeTier;
-import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.TierUsage;
 import io.pontoon.node.store.memory.ColdFiles;
+import io.pontoon.node.tier.ColdDirectory;
+import io.pontoon.node.tier.NodeTier;
+import io.pontoon.node.tier.TierLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

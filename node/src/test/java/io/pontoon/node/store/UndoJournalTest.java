@@ -27,7 +27,7 @@ class UndoJournalTest {
       keyspace.growString(keyspace.expiry().setExpireAt(entry, 1_000), length + 10);
       long bytes = journal.bytes();
       keyspace.writer().keepsIn(null);
-      journal.undo(keyspace);
+      journal.undo(keyspace, true);
       journal.close();
       assertEquals(before, keyspace.digest());
       KeyspaceChecks.assertSound(keyspace);

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.sim.SimDisk;
-import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.tier.NodeTier;
 import io.pontoon.ops.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Path;

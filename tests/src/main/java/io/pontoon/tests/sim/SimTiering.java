@@ -2,11 +2,11 @@ package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.sim.SimDisk;
-import io.pontoon.node.lane.tier.ColdDirectory;
-import io.pontoon.node.lane.tier.NodeTier;
-import io.pontoon.node.lane.tier.TierLimits;
 import io.pontoon.node.server.NodeCore;
 import io.pontoon.node.store.cold.TierUsage;
+import io.pontoon.node.tier.ColdDirectory;
+import io.pontoon.node.tier.NodeTier;
+import io.pontoon.node.tier.TierLimits;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.SimFailure;

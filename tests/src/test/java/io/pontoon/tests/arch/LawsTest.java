@@ -164,7 +164,9 @@ class LawsTest {
   @ArchTest
   static final ArchRule LOCKS_ONLY_IN_LANE_AND_WAL =
       noClasses()
-          .that(resideOutsideOfPackages("io.pontoon.node.lane..", "io.pontoon.node.wal.."))
+          .that(
+              resideOutsideOfPackages(
+                  "io.pontoon.node.lane..", "io.pontoon.node.tier..", "io.pontoon.node.wal.."))
           .should()
           .dependOnClassesThat(
               resideInAnyPackage("java.util.concurrent.locks..")
@@ -176,7 +178,8 @@ class LawsTest {
       noMethods()
           .that()
           .areDeclaredInClassesThat(
-              resideOutsideOfPackages("io.pontoon.node.lane..", "io.pontoon.node.wal.."))
+              resideOutsideOfPackages(
+                  "io.pontoon.node.lane..", "io.pontoon.node.tier..", "io.pontoon.node.wal.."))
           .should()
           .haveModifier(com.tngtech.archunit.core.domain.JavaModifier.SYNCHRONIZED)
           .because("each shard has one owner; between threads there are queues (law 2)");

@@ -61,7 +61,7 @@ class TidyTest {
               "an error reaches the user or stops the replica"),
           new Ban(
               "\\bsynchronized\\b *[({a-z]",
-              ".*/node/(lane|wal)/.*|.*/src/test/.*|tests/.*",
+              ".*/node/(lane|tier|wal)/.*|.*/src/test/.*|tests/.*",
               "one owner, queues between threads"),
           new Ban(
               "java\\.util\\.concurrent\\.locks\\.(?!LockSupport)",

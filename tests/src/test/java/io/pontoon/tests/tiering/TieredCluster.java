@@ -3,7 +3,7 @@ package io.pontoon.tests.tiering;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.pontoon.node.lane.tier.ColdDirectory;
+import io.pontoon.node.tier.ColdDirectory;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.bench.harness.ControlGroup;
 import io.pontoon.tests.harness.Await;

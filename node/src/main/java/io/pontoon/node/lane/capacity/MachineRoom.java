@@ -1,10 +1,10 @@
 package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.Clock;
-import io.pontoon.node.lane.tier.NoRoomException;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.MemoryGuard;
 import io.pontoon.node.store.memory.ColdReadError;
+import io.pontoon.node.tier.NoRoomException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,7 +4,7 @@ import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.probe.LinkView;
 import io.pontoon.common.probe.Reach;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.tier.NodeTier;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;

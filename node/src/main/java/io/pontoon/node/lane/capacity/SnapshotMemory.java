@@ -1,6 +1,6 @@
 package io.pontoon.node.lane.capacity;
 
-import io.pontoon.node.lane.tier.NodeTier;
+import io.pontoon.node.tier.NodeTier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package io.pontoon.node.lane.pool;
 
 import io.pontoon.common.protocol.NodeTiering;
-import io.pontoon.node.lane.tier.ColdDirectory;
-import io.pontoon.node.lane.tier.NodeTier;
 import io.pontoon.node.store.cold.TierUsage;
+import io.pontoon.node.tier.ColdDirectory;
+import io.pontoon.node.tier.NodeTier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -104,10 +104,6 @@ final class KeyspaceState {
         + transactions.bytes();
   }
 
-  long snapshotBytes() {
-    return usedBytes() + slots.table().writtenBytes() + mailboxes.noticeBytes();
-  }
-
   long heapBytes() {
     return sessions.heapBytes()
         + watches.bytes()

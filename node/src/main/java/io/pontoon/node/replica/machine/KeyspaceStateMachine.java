@@ -438,11 +438,6 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
-  public long snapshotBytes() {
-    return state.snapshotBytes();
-  }
-
-  @Override
   public long transientBytes(long now) {
     long transit = slots.transitBytes(now);
     // The documents of a moving slot are indexed in both groups, too.

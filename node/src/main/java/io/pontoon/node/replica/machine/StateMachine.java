@@ -114,11 +114,6 @@ public interface StateMachine {
     return usedBytes();
   }
 
-  /** The disk space for a snapshot, which also has state that {@link #usedBytes} omits. Cheap. */
-  default long snapshotBytes() {
-    return storedBytes();
-  }
-
   /**
    * The part of {@link #usedBytes} that duplicates data for a while: copies for a snapshot, and
    * slots that another group may count too. {@code now} is the log's time.

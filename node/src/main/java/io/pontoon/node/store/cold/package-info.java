@@ -40,6 +40,6 @@
  *
  * <p>The other parts of tiering are in three packages. {@code node.store} has the stubs' owner
  * {@code Tiering} and its sweep, {@code node.store.memory} the overflowing cells, and {@code
- * node.lane.tier} the files and the budget that all keyspaces of a node share.
+ * node.tier} the files and the budget that all keyspaces of a node share.
  */
 package io.pontoon.node.store.cold;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.tests.sim.SimNode;
 import java.util.Collections;
@@ -311,14 +312,14 @@ final class FullDiskTest extends TierScenario {
     pass(SECOND);
     for (Lane lane : leader(2).core().lanes().all()) {
       for (int i = 0; i < lane.replicas().size(); i++) {
-        StateMachine machine = lane.replicas().at(i).machine();
-        StateMachine.SnapshotSource source = machine.snapshot();
+        Replica replica = lane.replicas().at(i);
+        StateMachine.SnapshotSource source = replica.machine().snapshot();
         long bytes =
             Stream.generate(source::next)
                 .takeWhile(Objects::nonNull)
                 .mapToLong(block -> block.length)
                 .sum();
-        assertTrue(bytes <= machine.snapshotBytes() + (4 << 10), bytes + " bytes");
+        assertTrue(bytes <= replica.snapshots().expectedBytes() + (4 << 10), bytes + " bytes");
       }
     }
   }

@@ -3,4 +3,4 @@
  * and the directory of scratch files. It implements the store's ports, and tools use it too. Must
  * not know replicas or lanes.
  */
-package io.pontoon.node.lane.tier;
+package io.pontoon.node.tier;

@@ -1,4 +1,4 @@
-package io.pontoon.node.lane.tier;
+package io.pontoon.node.tier;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;

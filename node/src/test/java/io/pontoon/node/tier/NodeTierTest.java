@@ -1,4 +1,4 @@
-package io.pontoon.node.lane.tier;
+package io.pontoon.node.tier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

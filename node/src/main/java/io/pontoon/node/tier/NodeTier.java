@@ -1,4 +1,4 @@
-package io.pontoon.node.lane.tier;
+package io.pontoon.node.tier;
 
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.TierUsage;

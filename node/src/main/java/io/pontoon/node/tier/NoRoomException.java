@@ -1,4 +1,4 @@
-package io.pontoon.node.lane.tier;
+package io.pontoon.node.tier;
 
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;

@@ -170,6 +170,7 @@ final class LaneMemory {
     // Reported below the bound too: another lane may be the first to see the node exceed it.
     limit.canEvict(evicts && limit.max() > 0 && canEvict(), this);
     full = evicts ? excess > 0 && !limit.canEvict() : limit.excess() > 0;
+    full |= limit.isMachineFull();
     // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
     hopeless = limit.exceeds(WITH_COPIES_MAX, 0) && !awaitsEviction();
   }

@@ -184,13 +184,17 @@ public final class Node implements AutoCloseable {
 
   /** A tiered node's mapped files are page cache, which must not count as its memory. */
   private static Machine machine(NodeConfig config) {
+    long bytes = ProcessMemory.machineBytes();
+    // An oversized heap may never be used, so no more than the default size is expected.
+    long heap = Math.min(Runtime.getRuntime().maxMemory(), bytes / 4);
     return new Machine(
-        ProcessMemory.machineBytes(),
+        bytes,
         ProcessMemory.processId(),
         config.get(NodeConfig.TIERING_DATA_MAX) > 0
             ? ProcessMemory::anonymousBytes
             : ProcessMemory::residentBytes,
-        ProcessMemory::anonymousBytes);
+        ProcessMemory::anonymousBytes,
+        () -> Math.max(0, heap - Runtime.getRuntime().totalMemory()));
   }
 
   /** The same ports, unless a setting allows faults. */

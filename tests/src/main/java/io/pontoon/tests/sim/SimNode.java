@@ -124,7 +124,7 @@ public final class SimNode extends SimProcess {
 
   /** The same, on a system that tells how much of that memory the process takes. */
   public void machineBytes(long bytes, LongSupplier taken) {
-    machine = new Machine(bytes, 0, taken, taken);
+    machine = new Machine(bytes, 0, taken, taken, () -> 0);
   }
 
   /** Its operator restarts it with other settings. */

@@ -10,11 +10,16 @@ import org.jspecify.annotations.NullMarked;
  * @param process identifies the process, which several nodes may share
  * @param processBytes measures the resident memory of the process; 0 if that is not known
  * @param anonymousBytes the same without the cached files, which the kernel can drop
+ * @param idleHeapBytes measures how much more memory the heap is likely to take again
  */
 @NullMarked
 public record Machine(
-    long bytes, long process, LongSupplier processBytes, LongSupplier anonymousBytes) {
-  public static final Machine UNKNOWN = new Machine(0, 0, () -> 0, () -> 0);
+    long bytes,
+    long process,
+    LongSupplier processBytes,
+    LongSupplier anonymousBytes,
+    LongSupplier idleHeapBytes) {
+  public static final Machine UNKNOWN = new Machine(0, 0, () -> 0, () -> 0, () -> 0);
 
   /** What a JVM takes beside its heap and the data. */
   private static final long JVM_BYTES = 160 << 20;

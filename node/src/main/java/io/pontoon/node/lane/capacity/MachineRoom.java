@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,11 @@ public final class MachineRoom implements MemoryGuard {
   private final AtomicInteger waiters = new AtomicInteger();
   private volatile boolean isStarting = true;
   private volatile boolean isStopping;
+
+  /** The result of the last measurement, and its time. */
+  private volatile long lastFree = Long.MAX_VALUE;
+
+  private long measuredAt;
 
   /** What may be taken before the next measurement. */
   private long credit;
@@ -75,7 +81,29 @@ public final class MachineRoom implements MemoryGuard {
 
   private long free() {
     long used = machine.bytes() == 0 ? 0 : machine.anonymousBytes().getAsLong();
-    return used == 0 ? Long.MAX_VALUE / 2 : machine.bytes() - margin - used;
+    // A start may use the heap's memory, or data that the node has held might not load.
+    long heap = isStarting ? 0 : machine.idleHeapBytes().getAsLong();
+    return used == 0 ? Long.MAX_VALUE / 2 : machine.bytes() - margin - used - heap;
+  }
+
+  /**
+   * Whether a leader must refuse writes, whatever {@code memory.max} says. A lane that has to wait
+   * cannot delete keys any more.
+   *
+   * @param reusableBytes the resident memory that new data can take
+   */
+  public boolean isNearlyFull(LongSupplier reusableBytes) {
+    if (lastFree >= margin) {
+      return false;
+    }
+    synchronized (this) {
+      long now = clock.monotonicNanos();
+      if (now - measuredAt > PAUSE_NANOS) {
+        measuredAt = now;
+        lastFree = free();
+      }
+    }
+    return lastFree + reusableBytes.getAsLong() < margin;
   }
 
   /** What so many bytes of a snapshot lack. It must leave some room, so that no lane waits. */
@@ -97,7 +125,9 @@ public final class MachineRoom implements MemoryGuard {
     long now = clock.monotonicNanos();
     unwritten.remove(keyspace);
     unwritten.values().removeIf(block -> now - block.takenAt > WRITTEN_NANOS);
-    long left = free() - bytes - unwritten.values().stream().mapToLong(Block::bytes).sum();
+    measuredAt = now;
+    lastFree = free();
+    long left = lastFree - bytes - unwritten.values().stream().mapToLong(Block::bytes).sum();
     credit = Math.clamp(left, 0, margin / 4);
     if (left >= 0 && bytes > margin / 4) {
       unwritten.put(keyspace, new Block(bytes, now));

@@ -80,6 +80,11 @@ public final class MemoryLimit {
     return room;
   }
 
+  /** See {@link MachineRoom#isNearlyFull}. */
+  public boolean isMachineFull() {
+    return room != null && room.isNearlyFull(resident::slackBytes);
+  }
+
   /** Whether some lane waits until the machine has memory. */
   boolean hasWaiters() {
     return room != null && room.hasWaiters();

@@ -65,6 +65,28 @@ final class FullMachineTest extends TierScenario {
     world.watch().checkEqual();
   }
 
+  /** As with a {@code memory.max} that is larger than the container. */
+  @Test
+  void writesAreRefusedBeforeAnyLaneMustWait() {
+    startWithoutTiering();
+    for (SimNode node : world.nodes()) {
+      long others = MACHINE_BYTES - (56 << 20);
+      node.machineBytes(MACHINE_BYTES, () -> others + (node.core() == null ? 0 : usedBytes(node)));
+      node.restartWith(config -> config);
+    }
+    pass(4 * ELECTION_MILLIS * MILLI);
+    String reply = "+OK";
+    for (int from = 0; reply.equals("+OK"); from += 50) {
+      assertTrue(from < 4 * KEYS, "no write is refused");
+      reply = callEach(from, from + 50, i -> "SET k" + i + " " + value(i)).getLast();
+      pass(10 * MILLI);
+    }
+    assertStarts("-OOM", reply);
+
+    check("FLUSHALL", "+OK");
+    await("room", () -> call("SET another value").equals("+OK"));
+  }
+
   @Test
   void aSnapshotWaitsUntilItFits() {
     startWithoutTiering();

@@ -46,18 +46,6 @@ final class CatchUp {
     }
   }
 
-  static void saturated(Run run) throws Exception {
-    try (Cluster cluster = new Cluster(run, "", "--shards", "6")) {
-      Writer.fill(run, cluster.port, run.scaled(KEYS), Writer.LARGE);
-      Result rebuild = measure(run, cluster, Writer.UNLIMITED, true);
-      run.report(
-          "a wiped disk while clients write as fast as they can",
-          rebuild.toString(),
-          "one snapshot a group, no error",
-          rebuild.isClean(GROUPS));
-    }
-  }
-
   private static Result measure(Run run, Cluster cluster, double rate, boolean wipe)
       throws Exception {
     Writer writer =

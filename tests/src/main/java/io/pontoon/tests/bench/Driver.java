@@ -98,14 +98,12 @@ public final class Driver {
 
   private static void addOption(CommandSpec spec, String name, String value) {
     if (spec.findOption(name) == null) {
-      OptionSpec.Builder option = OptionSpec.builder(name);
-      if (!value.equals(Workload.FLAG_OFF)) {
-        option
-            .type(String.class)
-            .paramLabel("VALUE")
-            .description(value.isEmpty() ? "none by default" : "default: " + value);
-      }
-      spec.addOption(option.build());
+      spec.addOption(
+          OptionSpec.builder(name)
+              .type(String.class)
+              .paramLabel("VALUE")
+              .description(value.isEmpty() ? "none by default" : "default: " + value)
+              .build());
     }
   }
 

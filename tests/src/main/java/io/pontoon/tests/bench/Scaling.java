@@ -6,11 +6,8 @@ import io.pontoon.tests.bench.harness.Run;
 import io.pontoon.tests.bench.harness.Traffic;
 import io.pontoon.tests.bench.harness.Writer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,7 +18,6 @@ final class Scaling {
   private static final int SETTLE_SECONDS = 600;
   private static final List<String> KEYS =
       IntStream.range(0, 20_000).mapToObj(i -> "k" + i).toList();
-  private static final Pattern ROUTE_LEADER = Pattern.compile("primary_owner\\D+(\\d+)");
 
   private Scaling() {}
 
@@ -182,88 +178,6 @@ final class Scaling {
           "%.0f s; %d of %d keys".formatted(seconds, found, keys),
           "60 s",
           seconds <= 60 && found == keys);
-    }
-  }
-
-  static void skew(Run run) throws Exception {
-    try (Cluster cluster = start(run, 6, 12)) {
-      settle(cluster);
-      List<String> keys = new ArrayList<>();
-      try (RespConnection connection = RespConnection.open(cluster.port)) {
-        for (String key : KEYS.subList(0, 6_000)) {
-          Matcher leader = ROUTE_LEADER.matcher(connection.call("ROUTE", key).toString());
-          if (leader.find() && leader.group(1).equals("1")) {
-            keys.add(key);
-          }
-        }
-      }
-      try (Traffic _ = new Traffic(cluster.port, KEYS, RATE)) {
-        Run.pause(45_000); // cold processes would not reach the rate
-      }
-      try (Traffic traffic = new Traffic(cluster.port, keys, RATE)) {
-        double began = Run.seconds();
-        double unevenAt = began;
-        double ratio = 0;
-        while (Run.seconds() < began + 45) {
-          Run.pause(1_000);
-          double[] loads = byNode(cluster, 6, "lane_load");
-          ratio = most(loads) / mean(loads);
-          unevenAt = ratio <= 1.3 ? unevenAt : Run.seconds();
-          cluster.run.log(
-              "%2.0f s: %.2f of %s; %s"
-                  .formatted(
-                      Run.seconds() - began,
-                      ratio,
-                      Arrays.toString(loads),
-                      status(cluster, "decision_1")));
-        }
-        run.report(
-            "six nodes, all traffic on %d keys of one node's groups".formatted(keys.size()),
-            "at most 1.3 × the mean after %.0f s; %.2f × after 45 s; %s"
-                .formatted(unevenAt + 1 - began, ratio, traffic.errors()),
-            "1.3 × within 30 s",
-            unevenAt + 1 - began <= 30 && !traffic.hasErrors());
-      }
-    }
-  }
-
-  /**
-   * Measures how many commands the busiest lane executes for each command that the cluster serves,
-   * with 3, 6 and 12 nodes.
-   */
-  static void busiestLane(Run run) throws Exception {
-    try (Cluster cluster = start(run, 3, 6)) {
-      double[] work = new double[3];
-      int nodes = 3;
-      for (int i = 0; i < work.length; i++) {
-        for (; nodes < 3 << i; nodes++) {
-          cluster.command("add");
-        }
-        keepTwoGroupsForEach(cluster, nodes);
-        settle(cluster);
-        try (Traffic traffic = new Traffic(cluster.port, KEYS, RATE)) {
-          Run.pause(10_000);
-          double[] executed = new double[nodes];
-          double served = 0;
-          for (int sample = 0; sample < 4; sample++) {
-            Run.pause(sample == 0 ? 0 : 4_000);
-            for (int node = 1; node <= nodes; node++) {
-              executed[node - 1] += (double) cluster.metric(node, "lane_work");
-              served += (double) cluster.metric(node, "lane_load");
-            }
-          }
-          work[i] = most(executed) / served;
-          cluster.run.log(
-              "%d nodes execute %s; %s"
-                  .formatted(nodes, Arrays.toString(executed), traffic.errors()));
-        }
-      }
-      run.report(
-          "commands that the busiest lane executes for each one served, 3 → 6 → 12 nodes",
-          "%.2f, %.2f, %.2f: factors of %.2f and %.2f"
-              .formatted(work[0], work[1], work[2], work[1] / work[0], work[2] / work[1]),
-          "at most 0.6 at each doubling",
-          work[1] <= 0.6 * work[0] && work[2] <= 0.6 * work[1]);
     }
   }
 }

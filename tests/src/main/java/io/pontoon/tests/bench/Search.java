@@ -24,7 +24,7 @@ final class Search {
           "search",
           "rows=tags,vectors,restart,replaced,texts,indexes,memory,rolling groups=1,6,24 nodes=1"
               + " lanes=1 scale=1 dimension=768 construction=200 rounds=3 seconds=3 redis="
-              + " postgres= library= before= warm-up=30",
+              + " postgres= library= warm-up=30",
           """
           FT.SEARCH beside Redis's vector sets and PostgreSQL, with its targets, in 25 min
           Use ops/bench/search.sh, which installs the peers; --redis and --postgres name their
@@ -42,8 +42,7 @@ final class Search {
             memory    the memory at OOM, and after a burst with eviction
             rolling   queries while three nodes with a million documents restart in turn
           Sizes are multiplied by --scale. After --warm-up seconds, servers take turns for --rounds
-          of --seconds each; rates are medians. --before names a built checkout, whose SET and GET
-          are compared with this one's.
+          of --seconds each; rates are medians.
           """,
           Search::measure);
 
@@ -57,9 +56,6 @@ final class Search {
 
   private static void measure(Run run) throws Exception {
     run.print("| Measure | result | target | |\n| --- | --- | --- | --- |");
-    if (!run.text("before").isEmpty()) {
-      Documents.plainCommandsOnly(run);
-    }
     if (wants(run, "tags")) {
       try (Postgres postgres = postgres(run)) {
         if (postgres != null) {
@@ -215,8 +211,8 @@ final class Search {
         single.millis(0.99) < 5);
     if (postgres != null) {
       String script = pgbenchScript(total.equals("WITHCOUNT"));
-      Documents.Rates rates =
-          Documents.alternate(
+      Rates rates =
+          Rates.alternate(
               1,
               run.number("rounds"),
               () -> query(cluster, total, CONNECTIONS, seconds).rate(),

@@ -167,9 +167,8 @@ final class SearchOutages {
             100,
             (request, i) -> request.add("HSET", "doc:" + i % INDEXES + ":" + i, "n", "" + i));
       }
-      Documents.Rates times =
-          Documents.alternate(
-              0, run.number("rounds"), () -> startMillis(many), () -> startMillis(one));
+      Rates times =
+          Rates.alternate(0, run.number("rounds"), () -> startMillis(many), () -> startMillis(one));
       run.report(
           "processor time of a start with 1,000 indexes, and with one",
           times.toString().replace("a second", "ms"),

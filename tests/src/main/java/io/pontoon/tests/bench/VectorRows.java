@@ -1,5 +1,6 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.tests.bench.harness.Cluster;
 import io.pontoon.tests.bench.harness.Embeddings;
 import io.pontoon.tests.bench.harness.Neighbors;
@@ -107,7 +108,7 @@ final class VectorRows {
               .add("EF")
               .add(construction);
         });
-    return tune(VectorSetRows.server(redis.port, neighbors), neighbors, 1);
+    return tune(vectorSet(redis.port, neighbors), neighbors, 1);
   }
 
   private Tuned pgvector(Postgres postgres) throws Exception {
@@ -248,8 +249,8 @@ final class VectorRows {
     tuned.server.rate(tuned.ef, run.decimal("warm-up"));
     for (Peer peer : peers) {
       Tuned other = peer.built.get();
-      Documents.Rates rates =
-          Documents.alternate(
+      Rates rates =
+          Rates.alternate(
               1, run.number("rounds"), rate, () -> other.server.rate(other.ef, seconds));
       run.report(
           Search.name("queries, and those of %s (%s)".formatted(peer.name, other), groups),
@@ -322,5 +323,16 @@ final class VectorRows {
     }
     String row = Search.name("recall after half of the vectors were replaced", groups);
     recall(row, tuned.server, afterReplacement, 1, tuned.ef);
+  }
+
+  private static VectorServer vectorSet(int port, Neighbors neighbors) {
+    return VectorServer.of(
+        port,
+        neighbors,
+        (ef, blob, begin) -> {
+          CommandBytes command = begin.apply(9).add("VSIM").add("set");
+          command.add("FP32").add(blob).add("WITHSCORES");
+          command.add("COUNT").add("" + Neighbors.K).add("EF").add("" + ef);
+        });
   }
 }

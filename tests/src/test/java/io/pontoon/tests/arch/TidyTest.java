@@ -51,10 +51,7 @@ class TidyTest {
               "System\\.(nanoTime|currentTimeMillis)",
               ".*/common/env/.*|.*/src/test/.*|tests/.*",
               "take a Clock"),
-          new Ban(
-              "System\\.(out|err)\\b",
-              ".*/src/test/.*Bench.java",
-              "log, or use the command line's writer"),
+          new Ban("System\\.(out|err)\\b", "", "log, or use the command line's writer"),
           new Ban(
               "catch \\((final )?Throwable",
               ".*/(memory/NativeMemory|env/FileSpace).java",

@@ -1,7 +1,6 @@
 package io.pontoon.tests.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,17 +53,13 @@ class DriverTest {
 
   @Test
   void givenOptionsReplaceTheDefaults() {
-    Run recovery =
-        parse(Recovery.WORKLOAD, "recovery", "--stop", "--keys", "7", "--set", "lanes=2");
-    assertEquals(7, recovery.number("keys"));
-    assertEquals(64, recovery.number("value"));
-    assertTrue(recovery.flag("stop"));
-    assertFalse(recovery.flag("cold"));
-    assertEquals(List.of("--set", "lanes=2"), recovery.settings);
-    assertEquals(List.of(1, 50), parse(PubSub.WORKLOAD, "pubsub").numbers("publishers"));
+    Run failover = parse(Failover.WORKLOAD, "failover", "--kills", "7", "--set", "lanes=2");
+    assertEquals(7, failover.number("kills"));
+    assertEquals(3, failover.number("nodes"));
+    assertEquals(List.of("--set", "lanes=2"), failover.settings);
+    assertEquals(List.of(1, 6, 24), parse(Search.WORKLOAD, "search").numbers("groups"));
     assertEquals(
-        List.of(2, 3),
-        parse(PubSub.WORKLOAD, "pubsub", "--publishers", "2 3").numbers("publishers"));
+        List.of(2, 3), parse(Search.WORKLOAD, "search", "--groups", "2 3").numbers("groups"));
     assertEquals(5, parse(Workloads.SIZE.getFirst(), "--size", "--scale", "0.5").scaled(10));
   }
 

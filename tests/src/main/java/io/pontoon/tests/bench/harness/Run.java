@@ -60,10 +60,6 @@ public final class Run {
     return Arrays.stream(text(option).strip().split("[ ,]+")).map(Integer::valueOf).toList();
   }
 
-  public boolean flag(String option) {
-    return Boolean.parseBoolean(text(option));
-  }
-
   public int scaled(int amount) {
     return (int) Math.max(1, amount * decimal("scale"));
   }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A named benchmark.
  *
- * @param options its options with their defaults, as in {@code keys=1000 stop}; one without a
- *     default is a flag, and a comma separates the numbers of a list
+ * @param options its options with their defaults, as in {@code keys=1000 rows=}; a comma separates
+ *     the numbers of a list
  * @param method what it measures and how, for {@code --help}; the first line is for {@code --list}
  */
 @NullMarked
@@ -17,13 +17,11 @@ public record Workload(String name, String options, String method, Body body) {
     void run(Run run) throws Exception;
   }
 
-  public static final String FLAG_OFF = "false";
-
   public Map<String, String> defaults() {
     Map<String, String> defaults = new LinkedHashMap<>();
     for (String option : options.isEmpty() ? new String[0] : options.split(" ", -1)) {
       String[] parts = option.split("=", 2);
-      defaults.put(parts[0], parts.length == 1 ? FLAG_OFF : parts[1].replace(',', ' '));
+      defaults.put(parts[0], parts[1].replace(',', ' '));
     }
     return defaults;
   }

@@ -187,7 +187,30 @@ public final class Shell {
 
   private void print(List<String> command, Reply reply) {
     boolean asJson = json || (isJsonReport(command) && reply.parts() != null);
+    String level = seedStyle ? seedConsistency(command, reply) : null;
+    if (level != null) {
+      out.println(level);
+      return;
+    }
     out.println(asJson ? ReplyJson.print(ReplyJson.of(reply)) : ReplyText.of(command, reply));
+  }
+
+  /**
+   * The wording of {@code seed-compat} for showing or setting the level; null for other replies.
+   */
+  private static @Nullable String seedConsistency(List<String> command, Reply reply) {
+    if (!Words.lower(command, 0).equals("consistency") || command.size() > 2) {
+      return null;
+    } else if (reply.isError()) {
+      return reply.text().startsWith("ERR unknown consistency level")
+          ? "Invalid consistency level. Valid: ONE, ANY, QUORUM, ALL, STRONG, SESSION"
+          : null;
+    } else if (command.size() == 1) {
+      return reply.type() == '$' ? "Default consistency: " + reply.text().split(":", 2)[0] : null;
+    }
+    return reply.type() == '+' && reply.text().equals("OK")
+        ? "Default consistency set to: " + command.get(1).toUpperCase(Locale.ROOT)
+        : null;
   }
 
   private boolean isJsonReport(List<String> words) {

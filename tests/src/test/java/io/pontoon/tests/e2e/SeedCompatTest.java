@@ -78,7 +78,8 @@ final class SeedCompatTest {
         Processes.run(
             Await.PATIENCE,
             Map.of("PONTOON_NO_BUILD", "1"),
-            "SET 'a b' c\nREBALANCE\nLEADER\nQUIT\n".getBytes(UTF_8),
+            "SET 'a b' c\nREBALANCE\nLEADER\nCONSISTENCY quorum\nCONSISTENCY\nCONSISTENCY most\nQUIT\n"
+                .getBytes(UTF_8),
             List.of(Places.launcher().toString(), "cli", "127.0.0.1", port));
     assertEquals(
         """
@@ -88,6 +89,9 @@ final class SeedCompatTest {
           "status": "balanced"
         }
         minidb:PORT> Current leader: node1
+        minidb:PORT> Default consistency set to: QUORUM
+        minidb:PORT> Default consistency: QUORUM
+        minidb:PORT> Invalid consistency level. Valid: ONE, ANY, QUORUM, ALL, STRONG, SESSION
         minidb:PORT> Goodbye!
         """
             .replace("PORT", port),

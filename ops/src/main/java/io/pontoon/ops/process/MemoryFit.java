@@ -62,8 +62,9 @@ public final class MemoryFit {
     return memory <= 0 || given <= memory - heap - JVM_BYTES
         ? Optional.empty()
         : Optional.of(
-            ("memory.max is %d MB, which does not fit %d MB beside the heap and the JVM: the system"
-                 + " may kill this node before it refuses writes; lower memory.max, or add memory")
+            ("memory.max is %d MB, which does not fit %d MB beside the heap and the JVM: this node"
+                 + " refuses writes earlier, and the system may kill it; lower memory.max, or add"
+                 + " memory")
                 .formatted(given / MB, memory / MB));
   }
 

@@ -38,6 +38,7 @@ public enum Serving {
           MemoryFit.fit(
               pod == null ? given : FounderSeeds.complete(given, pod::wanted),
               MemoryFit.localNodes(environment));
+      PresetWarning.of(config).ifPresent(PresetWarning::log);
       Tls tls = Tls.open(config.tls()).watch();
       Components.checkPorts(config);
       NodeDeparture.wipeIfLeft(config.get(NodeConfig.DATA_DIR));

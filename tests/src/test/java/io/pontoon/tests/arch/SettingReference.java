@@ -4,12 +4,28 @@ import io.pontoon.common.config.Alias;
 import io.pontoon.common.config.Schema;
 import io.pontoon.common.config.Setting;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates the manual's tables of settings and aliases from the schemas. */
 final class SettingReference {
+  /** The settings that a usual deployment decides. The defaults of the others suit most. */
+  static final Set<String> BASIC =
+      Set.of(
+          """
+          backup.dir metrics.bind metrics.port log-level requirepass aclfile
+          tls.clients.cert-file tls.clients.key-file tls.clients.ca-file
+          tls.peers.cert-file tls.peers.key-file tls.peers.ca-file cluster.secret-file
+          node.id node.host node.bind node.port node.zone cluster.name cluster.nodes cluster.seeds
+          cluster.replicas data-dir wal.fsync memory.max memory.policy tiering.data-max
+          router.bind router.port router.zone router.consistency
+          archive.url archive.endpoint archive.region archive.credentials-file archive.key-file
+          archive.retention mirror.bind mirror.port password-file
+          """
+              .split("\\s+"));
+
   private SettingReference() {}
 
   /**
@@ -30,15 +46,29 @@ final class SettingReference {
   }
 
   private static String section(String title, Schema schema, Predicate<String> shown) {
-    String settings = settings(schema).filter(shown).collect(Collectors.joining());
+    String basic = table("basic", schema, shown, BASIC::contains);
+    String advanced = table("advanced", schema, shown, name -> !BASIC.contains(name));
     String aliases = aliases(schema).filter(shown).collect(Collectors.joining());
     return "## "
         + title
-        + "\n\n| setting | default | allowed | meaning |\n| --- | --- | --- | --- |\n"
-        + settings
+        + "\n"
+        + basic
+        + advanced
         + (aliases.isEmpty()
             ? ""
             : "\n| alias | variable | sets |\n| --- | --- | --- |\n" + aliases);
+  }
+
+  private static String table(
+      String kind, Schema schema, Predicate<String> shown, Predicate<String> hasName) {
+    String rows =
+        schema.settings().stream()
+            .filter(setting -> hasName.test(setting.name()))
+            .map(SettingReference::settingRow)
+            .filter(shown)
+            .collect(Collectors.joining());
+    String head = " setting | default | allowed | meaning |\n| --- | --- | --- | --- |\n";
+    return rows.isEmpty() ? "" : "\n| " + kind + head + rows;
   }
 
   private static List<String> rows(Schema schema) {

@@ -8,12 +8,12 @@ jobs:
   # CI runs only a sample of these parts.
   long:
     uses: ./.github/workflows/nightly.yaml
-    with: {parts: '["variants", "variants-2", "worlds", "placement"]'}
+    with: {parts: '["variants", "variants-2", "worlds", "placement", "upgrade", "replies"]'}
   artifacts:
     needs: [verify, long]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    permissions: {contents: read, packages: write}
+    permissions: {contents: write, packages: write}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v5
@@ -31,7 +31,13 @@ jobs:
           docker push "$RELEASE_IMAGE"
         env:
           TOKEN: ${{ github.token }}
-      - uses: actions/upload-artifact@v7
-        with:
-          name: pontoon-${{ github.ref_name }}
-          path: ${{ runner.temp }}/release
+      - name: Publish the chart
+        run: |
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          helm push "$RUNNER_TEMP"/release/pontoon-*.tgz "oci://ghcr.io/${GITHUB_REPOSITORY,,}/charts"
+        env:
+          TOKEN: ${{ github.token }}
+      - name: Publish the tarball and the other files
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." "$RUNNER_TEMP"/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}

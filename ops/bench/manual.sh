@@ -11,8 +11,7 @@ unset CDPATH
 
 # These are the anchors of the page's headings.
 sections=(applications three-zones single-commands search continuous-backup the-mirror tiering
-  tiering-at-scale long-scripts large-values expensive-commands production-size memory-after-deletions failover network-faults
-  import)
+  tiering-at-scale long-scripts expensive-commands production-size memory-after-deletions failover network-faults)
 
 measure_section() {
   case "$1" in
@@ -41,13 +40,11 @@ measure_section() {
       measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000
       ;;
     long-scripts) measure ops/bench/large.sh script-scan script-bullmq script-calls ;;
-    large-values) measure ops/bench/large.sh --shards 1 value-sizes ;;
     expensive-commands) measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" ;;
-    production-size) measure ops/bench/size.sh catch-up restart-large restart-small zone add-nodes add-groups ;;
+    production-size) measure ops/bench/size.sh catch-up restart-large restart-small zone add-nodes ;;
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
     network-faults) measure ops/bench/run network ;;
-    import) measure ops/bench/run import --keys 1000000 ;;
   esac
 }
 

@@ -34,6 +34,9 @@ class DocsTest {
   private static final Pattern LINK =
       Pattern.compile("(?:\\]\\(|src=\")([^)#\"]*)(?:#([^)]*))?[)\"]");
 
+  /** A reference that is read only during an upgrade. */
+  private static final String OLD_VERSIONS = "versions.md";
+
   private static final String GENERATED =
       "<!-- made from the code: mvn verify -Dtest=DocsTest -Dpontoon.docs.write=true -->\n\n";
 
@@ -92,7 +95,7 @@ class DocsTest {
   void theWrittenPagesStayShort() throws IOException {
     int words =
         names("ops/docs").stream()
-            .filter(name -> name.endsWith(".md"))
+            .filter(name -> name.endsWith(".md") && !name.equals(OLD_VERSIONS))
             .map(name -> read("ops/docs/" + name))
             .filter(text -> !text.contains(GENERATED))
             .mapToInt(DocsTest::words)
@@ -177,6 +180,7 @@ class DocsTest {
     RouterConfig.SCHEMA
         .settings()
         .forEach(each -> assertTrue(ofRouter.contains("| `" + each.name() + "` |"), each.name()));
+    SettingReference.BASIC.forEach(name -> assertTrue(all.contains("| `" + name + "` |"), name));
     assertSection("ops/docs/settings.md", all);
     assertSection("ops/docs/metrics.md", MetricTable.markdown());
   }

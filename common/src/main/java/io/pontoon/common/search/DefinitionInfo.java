@@ -31,21 +31,23 @@ public final class DefinitionInfo {
   /**
    * Writes the four entries of FT.INFO that precede the index's statistics.
    *
-   * @param followsRedis8 whether implied options and INDEXALL are shown, unlike in release 0.5.0
+   * @param repliesAsRedis8 whether implied options and INDEXALL are shown, unlike in release 0.5.0
    */
-  public static void writeHead(IndexDefinition definition, boolean followsRedis8, RespWriter out) {
+  public static void writeHead(
+      IndexDefinition definition, boolean repliesAsRedis8, RespWriter out) {
     out.simple("index_name");
     NestedReply.write(definition.name(), out);
     out.simple("index_options");
     NestedReply.write(
         Arrays.stream(Option.values())
             .filter(
-                option -> isListed(option, definition) && (followsRedis8 || definition.has(option)))
+                option ->
+                    isListed(option, definition) && (repliesAsRedis8 || definition.has(option)))
             .map(Option::name)
             .toList(),
         out);
     out.simple("index_definition");
-    Map<String, Object> keys = keys(definition, followsRedis8);
+    Map<String, Object> keys = keys(definition, repliesAsRedis8);
     out.map(keys.size());
     NestedReply.entries(keys, out);
     out.simple("attributes");
@@ -74,7 +76,7 @@ public final class DefinitionInfo {
     };
   }
 
-  private static Map<String, Object> keys(IndexDefinition definition, boolean followsRedis8) {
+  private static Map<String, Object> keys(IndexDefinition definition, boolean repliesAsRedis8) {
     Map<String, Object> keys = new LinkedHashMap<>();
     keys.put("key_type", definition.json() ? "JSON" : "HASH");
     keys.put("prefixes", definition.prefixes());
@@ -86,7 +88,7 @@ public final class DefinitionInfo {
     keys.put("default_score", definition.score());
     keys.compute("score_field", (_, _) -> definition.scoreField());
     keys.compute("payload_field", (_, _) -> definition.payloadField());
-    keys.put("indexes_all", Boolean.toString(followsRedis8 && definition.indexesAll()));
+    keys.put("indexes_all", Boolean.toString(repliesAsRedis8 && definition.indexesAll()));
     if (definition.idleSeconds() > 0) {
       keys.put("temporary", Long.toString(definition.idleSeconds()));
     }

@@ -26,7 +26,8 @@ package io.pontoon.common.topology;
  * 11 nodes and routers probe their links, and leaders move to the nodes that all can use
  * </pre>
  *
- * <p>A command that needs a number says so in its row of the command table.
+ * <p>A command that needs a number says so in its row of the command table. Each other change has
+ * its own constant, also if it shares the number.
  */
 public final class ClusterVersion {
   /** Of clusters whose map does not tell one. */
@@ -52,13 +53,13 @@ public final class ClusterVersion {
   public static final int REVISED_WAITS = 6;
 
   /** From here on the map and the groups' logs may hold prefix rules. */
-  public static final int PREFIX_RULES = 6;
+  @Replayed public static final int PREFIX_RULES = 6;
 
   /** From here on pipelines travel as runs, and leaders reserve keys for runs over groups. */
   public static final int RUNS = 6;
 
   /** From here on the ring may hold pins, and routers report slots that are used together. */
-  public static final int PINS = 6;
+  @Replayed public static final int PINS = 6;
 
   /** From here on a script may use any key of its group, and a MULTI with scripts runs there. */
   public static final int GROUP_SCRIPTS = 6;
@@ -76,7 +77,7 @@ public final class ClusterVersion {
   public static final int POSITIONAL_EXPIRY = 6;
 
   /** From here on log entries are marked, and commands accept what Redis 8 and Valkey 9 added. */
-  public static final int EXTENDED_COMMANDS = 6;
+  @Replayed public static final int EXTENDED_COMMANDS = 6;
 
   /** From here on large commands and replies travel in pieces, and strings may have 512 MB. */
   public static final int LARGE_COMMANDS = 6;
@@ -132,7 +133,7 @@ public final class ClusterVersion {
    * for the locks in its slot, commands wait for a locked key that has expired in any part, and a
    * flush fails the watches of expired keys.
    */
-  public static final int STABLE_WAITS = 8;
+  @Replayed public static final int STABLE_WAITS = 8;
 
   /** From here on a leader logs the time in which its group could not hear any router. */
   public static final int OUTAGES = 8;
@@ -147,7 +148,7 @@ public final class ClusterVersion {
   public static final int SHARED_INSTANT = 8;
 
   /** From here on the move of a replica to a lost node can be taken back. */
-  public static final int CANCELLED_MOVES = 8;
+  @Replayed public static final int CANCELLED_MOVES = 8;
 
   /** From here on a router can tell a group to return a transaction's or a script's messages. */
   public static final int RETURNED_MESSAGES = 8;
@@ -162,34 +163,34 @@ public final class ClusterVersion {
   public static final int ARCHIVE = 8;
 
   /** From here on keys can hold JSON documents and Bloom filters. */
-  public static final int MODULE_TYPES = 8;
+  @Replayed public static final int MODULE_TYPES = 8;
 
   /** From here on leaders log the limits of sessions, and no replica applies its own. */
-  public static final int LOGGED_SESSION_LIMITS = 9;
+  @Replayed public static final int LOGGED_SESSION_LIMITS = 9;
 
   /** From here on the counted work of every command follows its cost, see {@code Work}. */
-  public static final int COUNTED_WORK = 9;
+  @Replayed public static final int COUNTED_WORK = 9;
 
   /** From here on routers reserve a key's name in all databases, as locks do. */
   public static final int RESERVED_NAMES = 9;
 
   /** From here on no budget of work stops a command that later ones may have overtaken. */
-  public static final int UNBROKEN_RUNS = 9;
+  @Replayed public static final int UNBROKEN_RUNS = 9;
 
   /** From here on a plan is stale if OBJECT IDLETIME or FREQ finds a key that it did not before. */
-  public static final int VALIDATED_NILS = 9;
+  @Replayed public static final int VALIDATED_NILS = 9;
 
   /** From here on a write that keeps a string's deadline does not remove it at that very time. */
-  public static final int LAST_MILLISECOND = 9;
+  @Replayed public static final int LAST_MILLISECOND = 9;
 
   /** From here on private keyspaces keep their own scripts, and groups report expected growth. */
   public static final int TENANT_ISOLATION = 9;
 
   /** From here on commands have the options and results of Redis 8.8 that version 8 lacks. */
-  public static final int REDIS_8 = 9;
+  @Replayed public static final int REDIS_8 = 9;
 
   /** From here on a reply that may differ between replicas counts for a constant. */
-  public static final int CONSTANT_CHARGES = 9;
+  @Replayed public static final int CONSTANT_CHARGES = 9;
 
   /** From here on a snapshot may consist of an earlier one and the log entries after it. */
   public static final int SNAPSHOTS_FROM_LOG = 9;
@@ -201,25 +202,25 @@ public final class ClusterVersion {
   public static final int SEARCH_FEATURES = 9;
 
   /** From here on the reply of a transaction in doubt ages from its commit, not its prepare. */
-  public static final int RETENTION_FROM_COMMIT = 9;
+  @Replayed public static final int RETENTION_FROM_COMMIT = 9;
 
   /** From here on an XREADGROUP over several groups gets a turn, and keeps its place meanwhile. */
-  public static final int CONSUMER_TURNS = 9;
+  @Replayed public static final int CONSUMER_TURNS = 9;
 
   /** From here on a cancellation that was redirected says nothing about its command's outcome. */
-  public static final int REDIRECTED_CANCELLATIONS = 9;
+  @Replayed public static final int REDIRECTED_CANCELLATIONS = 9;
 
   /** From here on a key that a transaction over groups creates and removes counts as changed. */
   public static final int TEMPORARY_KEYS = 9;
 
   /** From here on each command that has waited for a lock or a key gets its own random seed. */
-  public static final int DISTINCT_SEEDS = 9;
+  @Replayed public static final int DISTINCT_SEEDS = 9;
 
   /**
    * From here on no page ID is handed out while it is in use, whatever the seeds, and the random
    * choices of different commands are independent.
    */
-  public static final int UNIQUE_PAGE_IDS = 10;
+  @Replayed public static final int UNIQUE_PAGE_IDS = 10;
 
   /** From here on routers execute a merge of many sketches in slices. */
   public static final int SLICED_MERGES = 10;
@@ -264,7 +265,7 @@ public final class ClusterVersion {
   public static final int DISK_ALLOWANCE = 11;
 
   /** From here on an approximate trim of a stream obeys {@code stream-node-max-bytes}. */
-  public static final int STREAM_NODE_BYTES = 11;
+  @Replayed public static final int STREAM_NODE_BYTES = 11;
 
   /** From here on a distant router may lengthen the leases on scripts and functions. */
   public static final int SCRIPT_LEASES = 11;
@@ -282,7 +283,13 @@ public final class ClusterVersion {
   public static final int SHARED_WATCHES = 11;
 
   /** From here on a watch moves with the slots of its keys, and EXEC checks each watched key. */
-  public static final int MOVING_WATCHES = 11;
+  @Replayed public static final int MOVING_WATCHES = 11;
+
+  /**
+   * Marks a gate that stored entries need, so it stays as long as their release must open. The
+   * other gates only decide what is sent, and can go once no supported peer is older.
+   */
+  @interface Replayed {}
 
   private ClusterVersion() {}
 

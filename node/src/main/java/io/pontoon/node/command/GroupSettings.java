@@ -148,7 +148,19 @@ public final class GroupSettings {
     return followsRedis8 && !keepsRedis7;
   }
 
-  /** As {@link #followsRedis8}, for the rules of cluster version 10. */
+  /**
+   * As {@link #followsRedis8}, for the rules of cluster version 10. They are:
+   *
+   * <ul>
+   *   <li>page IDs are unique, and the random seeds of commands are independent;
+   *   <li>a script that is undone, or a transaction that only reads a value, fails no watch;
+   *   <li>a read of a whole group waits for transactions, and checks its slots again;
+   *   <li>{@code MEMORY USAGE} samples more pages, and the counts of large values are verified;
+   *   <li>the replies and compactions of time series, and the merges of digests;
+   *   <li>{@code SMOVE} checks its destination first, and {@code SET} names a wrong positional TTL;
+   *   <li>a trial skips a change that no later command of its part can see.
+   * </ul>
+   */
   public boolean followsVersion10() {
     return followsVersion10;
   }

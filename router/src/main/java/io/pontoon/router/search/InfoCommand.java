@@ -106,10 +106,10 @@ final class InfoCommand {
 
   private void reply(SearchCall call, KnownIndex index, boolean isIndexing) {
     RespWriter out = call.writer();
-    boolean followsRedis8 = !call.context().repliesAsRedis7();
-    int own = OWN_PAIRS + (followsRedis8 ? PAIRS_OF_REDIS_8 : 0);
+    boolean repliesAsRedis8 = !call.context().repliesAsRedis7();
+    int own = OWN_PAIRS + (repliesAsRedis8 ? PAIRS_OF_REDIS_8 : 0);
     out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + own);
-    DefinitionInfo.writeHead(index.definition(), followsRedis8, out);
+    DefinitionInfo.writeHead(index.definition(), repliesAsRedis8, out);
     new IndexFigures(
             documents,
             figures.terms(),
@@ -134,12 +134,12 @@ final class InfoCommand {
     writeUnmeasured(out);
     writeCursors(call, index, out);
     DefinitionInfo.writeStopWords(index.definition(), out);
-    if (followsRedis8) {
+    if (repliesAsRedis8) {
       out.simple("dialect_stats");
       NestedReply.write(uses.byDialect(), out);
     }
-    figures.writeErrors(followsRedis8, out);
-    if (followsRedis8) {
+    figures.writeErrors(repliesAsRedis8, out);
+    if (repliesAsRedis8) {
       figures.details().writeFields(index.definition(), out);
     }
     out.simple("pending_vectors");

@@ -87,7 +87,11 @@ final class AggregateParser {
         planner.plan(),
         cursor,
         new RowLayout(
-            hasContent, query.expands(), hasSortKeys, planner.sortColumn(), query.followsRedis8()));
+            hasContent,
+            query.expands(),
+            hasSortKeys,
+            planner.sortColumn(),
+            query.repliesAsRedis8()));
   }
 
   private void checkSize() {
@@ -224,7 +228,7 @@ final class AggregateParser {
     max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : max;
     // MAX replaces an earlier LIMIT. In Redis 8, a LIMIT of zero rows is not replaced.
     boolean replaces =
-        options.settings().followsRedis8()
+        options.settings().repliesAsRedis8()
             ? (max > 0 || (max == 0 && !keys.isEmpty())) && arrangement().count > 0
             : max > 0;
     if (replaces) {

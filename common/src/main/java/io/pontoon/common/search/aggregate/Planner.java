@@ -117,7 +117,7 @@ final class Planner {
     // That rule does not apply to the rows of GROUPBY.
     boolean reversesTies =
         query.settings().arePresent()
-            && query.followsRedis8()
+            && query.repliesAsRedis8()
             && !grouped
             && !keys.isEmpty()
             && keys.getLast().descending();
@@ -180,7 +180,7 @@ final class Planner {
               }
               return grouped ? width++ : read(addLoad(Planner::matchedTerms));
             });
-    return query.followsRedis8() ? parsed : withErrorsOfRedis7(parsed);
+    return query.repliesAsRedis8() ? parsed : withErrorsOfRedis7(parsed);
   }
 
   /**
@@ -257,7 +257,9 @@ final class Planner {
         match ->
             match.value(name) instanceof String text
                 ? Value.of(
-                    query.followsRedis8() ? ByteStrings.folded(text) : ByteStrings.lowerCase(text))
+                    query.repliesAsRedis8()
+                        ? ByteStrings.folded(text)
+                        : ByteStrings.lowerCase(text))
                 : null);
   }
 
@@ -269,7 +271,7 @@ final class Planner {
   private int addNamed(String path) {
     Field field = definition.field(path);
     if (loadsArrays
-        || !query.followsRedis8()
+        || !query.repliesAsRedis8()
         || !definition.json()
         || field == null
         || field.type() != FieldType.NUMERIC) {

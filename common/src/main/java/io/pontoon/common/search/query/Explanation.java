@@ -20,12 +20,12 @@ public final class Explanation {
   private static final int BYTES_MAX = 16 << 20;
 
   private final IndexDefinition definition;
-  private final boolean followsRedis8;
+  private final boolean repliesAsRedis8;
   private final StringBuilder out = new StringBuilder();
 
   private Explanation(Query query) {
     this.definition = query.definition();
-    this.followsRedis8 = query.followsRedis8();
+    this.repliesAsRedis8 = query.repliesAsRedis8();
   }
 
   /** Explains the arguments of FT.EXPLAIN that follow the index's name. */
@@ -71,10 +71,10 @@ public final class Explanation {
       out.append('@').append(fields.isEmpty() ? "NULL" : names).append(':');
     }
     out.append(
-        clause.written.isEmpty() || !followsRedis8
+        clause.written.isEmpty() || !repliesAsRedis8
             ? head(clause.operator)
             : tag(clause.written, depth));
-    if (followsRedis8 && clause.operator instanceof Operator.Term) {
+    if (repliesAsRedis8 && clause.operator instanceof Operator.Term) {
       out.append(
           clause.weight == 1
               ? "\n"
@@ -171,7 +171,7 @@ public final class Explanation {
       case SUFFIX -> "SUFFIX{*" + terms.text() + "}";
       case INFIX -> "INFIX{*" + terms.text() + "*}";
       case WILDCARD ->
-          "WILDCARD{" + (followsRedis8 ? Tokenizer.unescape(terms.text()) : terms.text()) + "}";
+          "WILDCARD{" + (repliesAsRedis8 ? Tokenizer.unescape(terms.text()) : terms.text()) + "}";
       case FUZZY -> "FUZZY{" + terms.text() + "}";
     };
   }

@@ -93,7 +93,7 @@ final class FieldParser {
       throw lexer.unexpected();
     }
     double radius = number();
-    if (!operands.followsRedis8 && lexer.peek().kind() == Kind.NUMBER) {
+    if (!operands.repliesAsRedis8 && lexer.peek().kind() == Kind.NUMBER) {
       throw lexer.unexpected();
     }
     String unit = operands.nextValue();
@@ -141,7 +141,7 @@ final class FieldParser {
     lexer.next();
     Token count = lexer.peek();
     DoubleSupplier k;
-    if (operands.followsRedis8) { // Redis checks the field and the vector before k.
+    if (operands.repliesAsRedis8) { // Redis checks the field and the vector before k.
       lexer.expect(count.kind() == Kind.PARAMETER ? Kind.PARAMETER : Kind.NUMBER);
       k = () -> neighbors(count, parameterNumber(count, operands.value(count)));
     } else {
@@ -158,7 +158,7 @@ final class FieldParser {
   private double neighbors(Token count, double k) {
     if (k < 0 || k != Math.rint(k)) {
       String cause =
-          operands.followsRedis8 && count.kind() == Kind.PARAMETER
+          operands.repliesAsRedis8 && count.kind() == Kind.PARAMETER
               ? "Invalid numeric value"
               : "Syntax error";
       throw Lexer.error(cause + ": K must be a whole number that is not negative", count);
@@ -214,7 +214,7 @@ final class FieldParser {
         || lexer.peek().kind() == Kind.STRING) {
       boolean mixesQuotes =
           !words.isEmpty() && (first.kind() == Kind.STRING || lexer.peek().kind() == Kind.STRING);
-      if (mixesQuotes && !operands.followsRedis8) {
+      if (mixesQuotes && !operands.repliesAsRedis8) {
         break;
       }
       words.add(lexer.expect(lexer.peek().kind()));

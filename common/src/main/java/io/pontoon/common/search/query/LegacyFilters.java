@@ -49,7 +49,7 @@ final class LegacyFilters {
   }
 
   private Operator range(Words words) {
-    if (followsRedis8() && words.remaining() < 3) {
+    if (repliesAsRedis8() && words.remaining() < 3) {
       throw new SearchException("FILTER requires 3 arguments");
     }
     Field field = field(words.next("FILTER"), FieldType.NUMERIC);
@@ -63,7 +63,7 @@ final class LegacyFilters {
   }
 
   private Operator circle(Words words) {
-    if (followsRedis8() && words.remaining() < 5) {
+    if (repliesAsRedis8() && words.remaining() < 5) {
       throw new SearchException("GEOFILTER requires 5 arguments");
     }
     Field field = field(words.next("GEOFILTER"), FieldType.GEO);
@@ -71,7 +71,7 @@ final class LegacyFilters {
     double latitude = acceptEmpty(words) ? 0 : words.nextDouble("<lat>");
     double radius = acceptEmpty(words) ? 0 : words.nextDouble("<radius>");
     String unit = words.next("GEOFILTER");
-    if (followsRedis8() && !unit.matches("(?i)m|km|mi|ft")) {
+    if (repliesAsRedis8() && !unit.matches("(?i)m|km|mi|ft")) {
       throw new SearchException(
           "Unknown distance unit " + SearchException.excerpt(unit) + ": use m, km, mi or ft");
     }
@@ -86,7 +86,7 @@ final class LegacyFilters {
       return field;
     }
     SearchException.refuse(
-        !followsRedis8(),
+        !repliesAsRedis8(),
         "Unknown Field '" + SearchException.excerpt(name) + "': expected a " + type + " field");
     objection =
         field == null
@@ -104,12 +104,12 @@ final class LegacyFilters {
     return value;
   }
 
-  private boolean followsRedis8() {
-    return options.settings().followsRedis8();
+  private boolean repliesAsRedis8() {
+    return options.settings().repliesAsRedis8();
   }
 
   private boolean acceptEmpty(Words words) {
-    boolean isEmpty = followsRedis8() && words.accept("");
+    boolean isEmpty = repliesAsRedis8() && words.accept("");
     objection = isEmpty ? "Numeric/Geo filter value/s cannot be empty" : objection;
     return isEmpty;
   }

@@ -28,8 +28,8 @@ final class Lexer {
   private boolean afterComparison;
   private Token last = new Token(Kind.END, "", 0);
 
-  Lexer(String text, int dialect, boolean followsRedis8) {
-    this.takesBareDot = followsRedis8 && dialect > 1;
+  Lexer(String text, int dialect, boolean repliesAsRedis8) {
+    this.takesBareDot = repliesAsRedis8 && dialect > 1;
     if (text.length() > QUERY_MAX) {
       throw new SearchException(
           "Syntax error: a query is limited to " + QUERY_MAX + " bytes; split it into several");

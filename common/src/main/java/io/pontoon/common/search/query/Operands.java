@@ -40,8 +40,8 @@ final class Operands {
   /** See {@link QuerySettings#isStrict}. */
   final boolean isStrict;
 
-  /** See {@link QuerySettings#followsRedis8}. */
-  final boolean followsRedis8;
+  /** See {@link QuerySettings#repliesAsRedis8}. */
+  final boolean repliesAsRedis8;
 
   /** As in Redis, one tag field with INDEXEMPTY allows empty tags in the rest of the query. */
   private boolean allowsEmptyTags;
@@ -59,7 +59,7 @@ final class Operands {
       Language language,
       QuerySettings settings) {
     this.isStrict = settings.isStrict();
-    this.followsRedis8 = settings.followsRedis8();
+    this.repliesAsRedis8 = settings.repliesAsRedis8();
     this.language = language;
     this.lexer = lexer;
     this.definition = definition;
@@ -133,7 +133,7 @@ final class Operands {
       return null;
     }
     String escaped = String.join(" ", written);
-    allowsEmptyTags = field.has(Field.Flag.INDEXEMPTY) || (allowsEmptyTags && followsRedis8);
+    allowsEmptyTags = field.has(Field.Flag.INDEXEMPTY) || (allowsEmptyTags && repliesAsRedis8);
     if (escaped.isEmpty() && !allowsEmptyTags) {
       throw emptyNotIndexed();
     }

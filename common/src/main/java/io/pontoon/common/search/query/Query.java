@@ -56,12 +56,12 @@ public record Query(
    * terms than the limit allows.
    */
   public long expansionsListed() {
-    return expansionsMax() + (settings.arePresent() && followsRedis8() ? 1L : 0L);
+    return expansionsMax() + (settings.arePresent() && repliesAsRedis8() ? 1L : 0L);
   }
 
-  /** See {@link QuerySettings#followsRedis8}. */
-  public boolean followsRedis8() {
-    return settings.followsRedis8();
+  /** See {@link QuerySettings#repliesAsRedis8}. */
+  public boolean repliesAsRedis8() {
+    return settings.repliesAsRedis8();
   }
 
   /**
@@ -71,7 +71,7 @@ public record Query(
   public boolean hides(String hashField) {
     return !definition.json()
         && (hashField.equals(definition.payloadField())
-            || (followsRedis8()
+            || (repliesAsRedis8()
                 && (hashField.equals(definition.scoreField())
                     || hashField.equals(definition.languageField()))));
   }

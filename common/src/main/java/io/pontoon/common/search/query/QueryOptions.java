@@ -85,7 +85,7 @@ public final class QueryOptions {
       language = Language.parse(words.next("LANGUAGE"), "No such language");
     } else if (words.accept("EXPANDER")) {
       String name = words.next("EXPANDER").toUpperCase(Locale.ROOT);
-      expander = settings.followsRedis8() ? name : WordExpansion.ALL;
+      expander = settings.repliesAsRedis8() ? name : WordExpansion.ALL;
     } else if (words.accept(SYNONYMS)) {
       for (Words pairs = new Words(words.counted(SYNONYMS)); pairs.hasNext(); ) {
         synonyms.computeIfAbsent(pairs.next(), _ -> new TreeSet<>()).add(pairs.next(SYNONYMS));
@@ -120,7 +120,7 @@ public final class QueryOptions {
 
   /** Like {@link #parse}, but takes vectors of any size, as FT.EXPLAIN does. */
   Query parseWithoutBlobs(String text, IndexDefinition definition, boolean wantsScores) {
-    Lexer lexer = new Lexer(text, dialect, settings.followsRedis8());
+    Lexer lexer = new Lexer(text, dialect, settings.repliesAsRedis8());
     Language stemming = language == null ? definition.language() : language;
     Operands operands = new Operands(lexer, definition, params, keepsStopWords, stemming, settings);
     QueryParser parser = new QueryParser(lexer, operands, limitsPositions(text));

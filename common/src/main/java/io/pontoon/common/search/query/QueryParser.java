@@ -140,7 +140,7 @@ final class QueryParser {
     } else if (children.size() == 1
         && plain
         && !legacy
-        && (operands.followsRedis8 || limitsPositions)) {
+        && (operands.repliesAsRedis8 || limitsPositions)) {
       children.addAll(0, child.children);
     } else {
       children.add(child);

@@ -37,7 +37,7 @@ public final class QuerySettings {
   private final Map<String, String> values = new TreeMap<>();
   private int wordCount;
   private boolean isStrict;
-  private boolean followsRedis8;
+  private boolean repliesAsRedis8;
   private double topScore;
 
   /**
@@ -81,7 +81,7 @@ public final class QuerySettings {
     wordCount = 2 + pairs.remaining();
     topScore = pairs.accept(TOP_SCORE) ? pairs.nextDouble(OPTION) : 0;
     isStrict = pairs.accept(STRICT);
-    followsRedis8 = !pairs.accept(REDIS_7);
+    repliesAsRedis8 = !pairs.accept(REDIS_7);
     for (SearchSetting setting : PASSED) {
       if (pairs.accept(setting.name())) {
         set(setting, pairs.next(OPTION));
@@ -102,8 +102,8 @@ public final class QuerySettings {
   }
 
   /** Whether rows have the order and the form of Redis 8, and not those of release 0.5.0. */
-  public boolean followsRedis8() {
-    return followsRedis8;
+  public boolean repliesAsRedis8() {
+    return repliesAsRedis8;
   }
 
   /**
@@ -111,7 +111,7 @@ public final class QuerySettings {
    * that did not exist in release 0.5.0.
    */
   public void followRedis8() {
-    followsRedis8 = true;
+    repliesAsRedis8 = true;
   }
 
   /**

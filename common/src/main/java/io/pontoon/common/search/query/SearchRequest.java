@@ -130,7 +130,7 @@ public final class SearchRequest {
 
   /** Whether rows with equal values come by descending key, as under SORTBY with DESC. */
   public boolean reversesTies() {
-    return descending && (sortBy != null || sortsByKey) && query.followsRedis8();
+    return descending && (sortBy != null || sortsByKey) && query.repliesAsRedis8();
   }
 
   /** The field or distance that SORTBY names. */
@@ -158,7 +158,7 @@ public final class SearchRequest {
 
   /** Whether the reply has the number of all matches, and not only that of its rows. */
   public boolean countsAll() {
-    return !has(Flag.WITHOUTCOUNT) || has(Flag.WITHCOUNT) || count == 0 || !query.followsRedis8();
+    return !has(Flag.WITHOUTCOUNT) || has(Flag.WITHCOUNT) || count == 0 || !query.repliesAsRedis8();
   }
 
   /** The number of best rows that the merge needs from each group. */
@@ -185,7 +185,7 @@ public final class SearchRequest {
       return parsed.definition().field(sortBy) == null ? Order.DISTANCE : Order.FIELD;
     }
     boolean relevance = parsed.hasText() || parsed.root().boosts();
-    boolean isRevised = parsed.followsRedis8();
+    boolean isRevised = parsed.repliesAsRedis8();
     if ((parsed.knn() != null && !isRevised) || (!relevance && !parsed.distances().isEmpty())) {
       return Order.DISTANCE;
     }
@@ -232,7 +232,7 @@ public final class SearchRequest {
       }
       sortBy = cursor.next("SORTBY");
       descending = !cursor.accept("ASC") && cursor.accept("DESC");
-      if (settings.followsRedis8() && cursor.accept("MAX")) {
+      if (settings.repliesAsRedis8() && cursor.accept("MAX")) {
         throw new SearchException("SORTBY MAX is not supported by FT.SEARCH");
       }
     } else if (cursor.accept("RETURN")) {
@@ -246,7 +246,7 @@ public final class SearchRequest {
       highlight = Excerpts.Highlight.parse(cursor);
     } else if (cursor.accept("SUMMARIZE")) {
       summary = Excerpts.Summary.parse(cursor);
-    } else if (settings.followsRedis8() && cursor.accept("ADDSCORES")) {
+    } else if (settings.repliesAsRedis8() && cursor.accept("ADDSCORES")) {
       throw new SearchException("ADDSCORES is not supported on FT.SEARCH");
     } else {
       return false;
@@ -260,7 +260,7 @@ public final class SearchRequest {
     }
     while (list.hasNext()) {
       String source = list.next();
-      if (settings.followsRedis8() && list.remaining() == 1 && list.accept("AS")) {
+      if (settings.repliesAsRedis8() && list.remaining() == 1 && list.accept("AS")) {
         throw new SearchException("RETURN path AS name - must be accompanied with NAME");
       }
       settings.refuseIfStrict(

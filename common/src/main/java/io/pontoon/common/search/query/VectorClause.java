@@ -23,7 +23,7 @@ public final class VectorClause {
   private final boolean nearest;
   private final double limit;
   private final boolean isStrict;
-  private final boolean followsRedis8;
+  private final boolean repliesAsRedis8;
   private final Set<String> given = new TreeSet<>();
   private @Nullable String distanceName;
   private int efRuntime;
@@ -44,7 +44,7 @@ public final class VectorClause {
       double limit,
       Operands operands) {
     this.isStrict = operands.isStrict;
-    this.followsRedis8 = operands.followsRedis8;
+    this.repliesAsRedis8 = operands.repliesAsRedis8;
     this.field = field;
     this.parameter = parameter;
     this.blob = blob;
@@ -116,7 +116,7 @@ public final class VectorClause {
 
   /** The clause's tuning parameters for FT.EXPLAIN. Release 0.5.0 shows only two of them. */
   String tuning() {
-    return followsRedis8
+    return repliesAsRedis8
         ? written.toString()
         : (efRuntime > 0 ? ", EF_RUNTIME = " + efRuntime : "")
             + (epsilon > 0 ? ", EPSILON = " + ByteStrings.shortNumber(epsilon) : "");
@@ -151,7 +151,7 @@ public final class VectorClause {
                   + " and "
                   + SearchException.excerpt(value));
         }
-        if (value.isEmpty() && followsRedis8) {
+        if (value.isEmpty() && repliesAsRedis8) {
           throw new SearchException("Invalid value () for `" + name + "`");
         }
         distanceName = value;

@@ -118,11 +118,11 @@ public record IndexFigures(
     count("hash_indexing_failures", failures, out);
   }
 
-  public void writeErrors(boolean followsRedis8, RespWriter out) {
+  public void writeErrors(boolean repliesAsRedis8, RespWriter out) {
     out.simple("Index Errors");
-    out.map(followsRedis8 ? 4 : 3);
+    out.map(repliesAsRedis8 ? 4 : 3);
     new IndexDetails.OfField(0, failures, lastError, lastErrorKey).writeErrors(out);
-    if (followsRedis8) {
+    if (repliesAsRedis8) {
       // Redis abandons a backfill when memory is short. Pontoon never does, so the status is always
       // OK.
       out.simple("background indexing status");

@@ -76,7 +76,7 @@ final class AndMatcher extends Matcher {
       // first, then the rarest clauses.
       scored.addAll(children);
       if (!inOrder
-          && (evaluation.scoring.query.followsRedis8() || evaluation.scoring.usesSpread())) {
+          && (evaluation.scoring.query.repliesAsRedis8() || evaluation.scoring.usesSpread())) {
         scored.sort(
             Comparator.comparingLong(
                 child ->

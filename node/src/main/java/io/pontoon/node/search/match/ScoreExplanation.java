@@ -110,7 +110,7 @@ final class ScoreExplanation {
       }
       case TFIDF, TFIDF_DOCNORM -> {
         String norm = scoring.scorer() == Scorer.TFIDF ? "max frequency" : "length";
-        yield (own != 0 && scoring.norm(document) != 0) || !scoring.query.followsRedis8()
+        yield (own != 0 && scoring.norm(document) != 0) || !scoring.query.repliesAsRedis8()
             ? null
             : "Document " + (own == 0 ? "score" : norm) + " is 0";
       }
@@ -125,7 +125,7 @@ final class ScoreExplanation {
       out.bulk(matcher instanceof TermMatcher term ? term(term) : condition(matcher));
     } else if (children.size() == 1
         && matcher.weight == 1
-        && !(scoring.query.followsRedis8() && matcher.isAlwaysExplained())) {
+        && !(scoring.query.repliesAsRedis8() && matcher.isAlwaysExplained())) {
       clause(children.getFirst());
     } else {
       parent(combination(matcher, children), children.size());

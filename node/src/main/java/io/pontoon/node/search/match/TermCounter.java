@@ -115,7 +115,7 @@ public final class TermCounter {
       // Redis 8 matches no empty words in dialect 1, and release 0.5.0 matches none for fuzzy
       // terms.
       boolean takesEmpty =
-          query.followsRedis8() ? query.dialect() > 1 : wanted.kind() != TermPattern.Kind.FUZZY;
+          query.repliesAsRedis8() ? query.dialect() > 1 : wanted.kind() != TermPattern.Kind.FUZZY;
       boolean matches = wanted.matches(term) && (takesEmpty || !term.isEmpty());
       long frequency = matches ? visibility.frequency(terms, id, budget) : 0;
       if (frequency > 0) {

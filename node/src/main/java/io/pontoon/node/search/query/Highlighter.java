@@ -67,7 +67,7 @@ final class Highlighter {
       }
     }
     MatchedTerm empty = terms.get("");
-    if (empty != null && passages.followsRedis8 && passages.text().isEmpty()) {
+    if (empty != null && passages.repliesAsRedis8 && passages.text().isEmpty()) {
       passages.add(0, 0, 1, empty);
     }
     String result = passages.render();

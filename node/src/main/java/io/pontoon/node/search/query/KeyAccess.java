@@ -44,7 +44,7 @@ final class KeyAccess {
     reader =
         new DocumentReader(
             query.definition(),
-            query.followsRedis8() ? PathRules.REDIS_8 : PathRules.REDIS_7,
+            query.repliesAsRedis8() ? PathRules.REDIS_8 : PathRules.REDIS_7,
             () -> SearchException.tooLarge(scope.maxBytes()));
   }
 
@@ -131,7 +131,7 @@ final class KeyAccess {
 
   /** Whether FT.AGGREGATE hides a hash field. Release 0.5.0 hides the payload only in FT.SEARCH. */
   boolean hidesInAggregations(String hashField) {
-    return query.followsRedis8() && query.hides(hashField);
+    return query.repliesAsRedis8() && query.hides(hashField);
   }
 
   /** Whether JSON values are returned as the arrays of all matches of their paths. */

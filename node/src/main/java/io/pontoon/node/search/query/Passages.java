@@ -36,7 +36,7 @@ final class Passages {
   }
 
   /** False if texts are cut as in release 0.5.0. */
-  final boolean followsRedis8;
+  final boolean repliesAsRedis8;
 
   private final String text;
   private final Excerpts.@Nullable Summary summary;
@@ -57,8 +57,8 @@ final class Passages {
       Excerpts.@Nullable Highlight highlight,
       Excerpts.@Nullable Summary summary,
       long maxBytes,
-      boolean followsRedis8) {
-    this.followsRedis8 = followsRedis8;
+      boolean repliesAsRedis8) {
+    this.repliesAsRedis8 = repliesAsRedis8;
     this.text = text;
     this.summary = summary;
     this.maxBytes = maxBytes;
@@ -100,7 +100,7 @@ final class Passages {
     }
     if (matches == 0) {
       long words = (long) summary.fragments() * summary.length();
-      return followsRedis8 ? head(words) : headOfRedis7(words * BYTES_OF_WORD);
+      return repliesAsRedis8 ? head(words) : headOfRedis7(words * BYTES_OF_WORD);
     }
     endPassage();
     List<Passage> chosen = new ArrayList<>(best);
@@ -176,7 +176,7 @@ final class Passages {
    */
   private boolean mayCutAt(int at) {
     char c = text.charAt(at);
-    return !Tokenizer.isWordByte(c) && (!followsRedis8 || (c != '\n' && c != '\r'));
+    return !Tokenizer.isWordByte(c) && (!repliesAsRedis8 || (c != '\n' && c != '\r'));
   }
 
   /** The summary of a text without matches. */

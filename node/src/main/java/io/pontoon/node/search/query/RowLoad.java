@@ -135,7 +135,7 @@ final class RowLoad {
     if (sorted != null) {
       stored.load(sorted.name(), sorted.identifier(), access.returnsArrays(), fields::put);
       boolean isAlias = !sorted.name().equals(sorted.identifier());
-      if (request.query().followsRedis8()
+      if (request.query().repliesAsRedis8()
           && isAlias
           && sorted.has(Field.Flag.SORTABLE)
           && !sorted.has(Field.Flag.UNF)) {
@@ -164,7 +164,7 @@ final class RowLoad {
     if (path != null && !fields.containsKey(name)) {
       stored.load(name, path, access.returnsArrays(), fields::put);
       Field field = definition.field(source);
-      if (request.query().followsRedis8()
+      if (request.query().repliesAsRedis8()
           && field != null
           && field.type() == FieldType.NUMERIC
           && !definition.json()) {
@@ -209,7 +209,7 @@ final class RowLoad {
     String text = String.valueOf(fields.get(name));
     Passages passages =
         new Passages(
-            text, highlight(field), summary(field), maxBytes, request.query().followsRedis8());
+            text, highlight(field), summary(field), maxBytes, request.query().repliesAsRedis8());
     return new Highlighter(definition, field, language, terms, passages);
   }
 

@@ -63,7 +63,7 @@ final class SortValues {
     } else if (numbers != null) {
       number = numbers.first(document);
     } else if (texts != null) {
-      text = request.query().followsRedis8() ? texts.get(document) : texts.getForRedis7(document);
+      text = request.query().repliesAsRedis8() ? texts.get(document) : texts.getForRedis7(document);
     } else if (field != null) {
       load(field, table.key(document));
       access.charge(budget);

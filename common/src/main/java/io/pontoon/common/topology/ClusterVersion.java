@@ -291,6 +291,9 @@ public final class ClusterVersion {
    */
   @interface Replayed {}
 
+  /** From here on a planned part that only holds its keys can return the replies of its trial. */
+  public static final int LOCKED_TRIALS = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -133,14 +133,15 @@ public final class ReplyBuilder {
    * Limits this nested command's reply to the space that is left in the reply of the enclosing
    * command.
    */
-  void beginWithin(ReplyBuilder outer) {
+  public void beginWithin(ReplyBuilder outer) {
     int used = outer.charge();
     outerCharge = outer.outerCharge + used;
     keepMax = outer.keepMax == Integer.MAX_VALUE ? outer.keepMax : keepMax(outer.keepMax - used);
     replyMax = outer.replyMax - used;
   }
 
-  void endWithin(ReplyBuilder inner) {
+  /** Counts the reply of a nested command as a part of this one. */
+  public void endWithin(ReplyBuilder inner) {
     innerCharges += inner.charge();
     replicaSpecificBytes += inner.replicaSpecificBytes;
     orderMayDiffer |= inner.orderMayDiffer;

@@ -12,6 +12,7 @@ import io.pontoon.router.cluster.group.SlotBarrier;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.blocking.MoveChains;
 import io.pontoon.router.command.plan.CommandPlanner;
+import io.pontoon.router.command.plan.HandedOver;
 import io.pontoon.router.command.script.ScriptCommands;
 import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.dispatch.CommandPath.Fixed;
@@ -78,6 +79,7 @@ final class GroupRouting implements Routing {
         new ScriptCommands(
             table, loop, this, pipelines, planned, search, randomness, facts.isNodePort());
     CommandPlanner planner = new CommandPlanner(table, scripts, planned);
+    coordinator.handOverTo(new HandedOver(table, planned));
     this.runner = new PathRunner(table, loop, handlers, fanOut, coordinator, scripts, planner);
   }
 

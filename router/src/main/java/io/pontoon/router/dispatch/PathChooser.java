@@ -133,7 +133,9 @@ final class PathChooser {
       CommandSpec spec, Origin origin, RouteTable routes, @Nullable Planned fallback) {
     Across across = spec.across();
     if (across == Across.WATCH) {
-      return new Bounce(Refusal.MOVED);
+      return routes.map().effectiveVersion() >= ClusterVersion.MOVING_WATCHES
+          ? Fixed.SPLIT
+          : new Bounce(Refusal.MOVED);
     } else if (across == Across.SCRIPT) {
       return new Bounce(ScriptRefusal.NOT_LOCAL);
     } else if (across == Across.WAIT) {

@@ -85,7 +85,7 @@ final class PathRunner {
       case BLOCKING -> handlers.run(request);
       case SCRIPT -> scripts.queue(request, this::plan);
       case SNAPSHOT_READ -> snapshotRead(request.keep());
-      case SPLIT -> fanOut.split(spec, request.args(), session, request.reply());
+      case SPLIT -> split(spec, request.args(), session, request.reply());
       case EVERY_GROUP -> fanOut.every(spec, request.args(), session, request.reply());
       case SCAN -> fanOut.scan(request.args(), session, request.reply());
       case RANDOM_KEY -> fanOut.randomKey(spec, session, request.reply());
@@ -93,6 +93,10 @@ final class PathRunner {
       case INVALID_SLOT -> request.fail("ERR Invalid slot");
       case CROSS_SLOT -> request.fail(KeyGroups.crossSlot(table.byId(request.reply().command)));
     }
+  }
+
+  private void split(CommandSpec spec, Args args, ClientSession session, ReplySink sink) {
+    fanOut.split(spec, args, session, sink, own -> lock(session, spec, own, sink));
   }
 
   private void send(Request request, int group) {

@@ -77,7 +77,12 @@ final class Resubmitter implements Rerouter, Submitter {
       }
       case CommandPath.Transaction _ ->
           coordinator.run(new Rerouted(clusterClient, resp3()), spec, args.copy(), now, sink);
-      case CommandPath.Fixed.SPLIT -> fanOut.split(spec, args, this, sink);
+      case CommandPath.Fixed.SPLIT -> {
+        Rerouted client = new Rerouted(clusterClient, resp3());
+        long since = now;
+        fanOut.split(
+            spec, args, this, sink, own -> coordinator.run(client, spec, own, since, sink));
+      }
       case CommandPath.Fixed.CROSS_SLOT -> sink.onError(Failure.of(KeyGroups.crossSlot(spec)));
       default -> sink.onMoved(); // It has no keys, and its sender asks all groups again.
     }

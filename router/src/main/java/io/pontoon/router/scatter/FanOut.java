@@ -19,7 +19,9 @@ import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.ReplyComposer;
+import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.Timing;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,6 +82,52 @@ public final class FanOut {
       parts.send(submitter, split.group(i), spec, split.argsOf(i), 0);
     }
     parts.gather(replies -> finish(spec, replies, split.partOfKey(), sink), sink::onError);
+  }
+
+  /**
+   * As {@link #split}. If the values of a read are too large to gather, {@code locking} executes
+   * the read as a transaction, which copies them in pieces.
+   */
+  public void split(
+      CommandSpec spec, Args args, Submitter submitter, ReplySink sink, Consumer<Args> locking) {
+    if (spec.combine() != CommandSpec.Combine.GATHER) {
+      split(spec, args, submitter, sink);
+      return;
+    }
+    Args own = args.copy();
+    submitter.readsAgain();
+    gather(spec, own, submitter, new UnlessTooLarge(sink, () -> locking.accept(own)));
+  }
+
+  private record UnlessTooLarge(ReplySink sink, Runnable instead) implements ReplySink {
+    @Override
+    public ReplyConsumer consumer() {
+      return sink.consumer();
+    }
+
+    @Override
+    public Timing timing() {
+      return sink.timing();
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      sink.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      if (failure.is(Failure.Kind.TOO_LARGE)) {
+        instead.run();
+      } else {
+        sink.onError(failure);
+      }
+    }
+
+    @Override
+    public void onMoved() {
+      sink.onMoved();
+    }
   }
 
   /** Has one group compute a read whose keys lie in several; {@code args} are kept. */

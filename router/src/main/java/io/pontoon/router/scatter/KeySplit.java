@@ -68,15 +68,16 @@ public final class KeySplit {
     return partOfKey;
   }
 
-  /**
-   * Whether this MSETEX has all the key-value pairs that it announces, and has neither NX nor XX,
-   * so that each pair can be set independently.
-   */
+  /** Whether this MSETEX has all the key-value pairs that it announces. */
+  boolean hasWholePairs() {
+    return 1 + 2 * partOfKey.length <= args.count()
+        && args.is(0, Integer.toString(partOfKey.length));
+  }
+
+  /** Whether it also has neither NX nor XX, so that each pair can be set independently. */
   boolean hasIndependentPairs() {
-    int options = 1 + 2 * partOfKey.length;
-    return options <= args.count()
-        && args.is(0, Integer.toString(partOfKey.length))
-        && IntStream.range(options, args.count())
+    return hasWholePairs()
+        && IntStream.range(1 + 2 * partOfKey.length, args.count())
             .noneMatch(i -> args.is(i, "NX") || args.is(i, "XX"));
   }
 
@@ -97,6 +98,9 @@ public final class KeySplit {
   Args argsOf(int part) {
     Args some = new Args();
     some.reset(args.array());
+    for (int i = 0; spec.across() == Across.WATCH && i < spec.firstKey() - 1; i++) {
+      some.add(args.offset(i), args.length(i)); // Each group needs the ID of the watch.
+    }
     cursor.reset(spec, args);
     for (int key = 0; cursor.next(); key++) {
       for (int word = 0; partOfKey[key] == part && word < cursor.spec().step(); word++) {

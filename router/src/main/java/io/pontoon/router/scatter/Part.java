@@ -20,6 +20,9 @@ public final class Part {
   /** All keys of the commands in this group. */
   final TreeSet<ByteBuffer> keys = new TreeSet<>();
 
+  /** Keys that commands with staged values use here, beside the one key that each names. */
+  public final List<byte[]> unnamed = new ArrayList<>(0);
+
   /** Keys that clients watch in this group. */
   public final List<byte[]> watched = new ArrayList<>();
 

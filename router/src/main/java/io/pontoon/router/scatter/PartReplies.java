@@ -50,6 +50,12 @@ public final class PartReplies {
     return !commands.isEmpty();
   }
 
+  /** The groups' replies to their shares of the only command, in the order of the shares. */
+  public List<byte[]> ofOnlyCommand() {
+    begin();
+    return commands.getFirst().next().stream().map(ReplyRange::copy).toList();
+  }
+
   /** Must be called before the first {@link Part#next}. */
   public void begin() {
     parts.forEach(Part::rewind);

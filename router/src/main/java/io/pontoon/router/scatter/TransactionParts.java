@@ -13,6 +13,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -56,6 +57,10 @@ public final class TransactionParts {
   boolean changes;
   private boolean needsMemory;
   private boolean writes;
+  private boolean writesStreams;
+
+  /** Whether a MULTI block has an XREADGROUP over several groups. */
+  private boolean mayFailInPart;
 
   private TransactionParts(RouteTable table, int[] groups) {
     this.table = table;
@@ -134,6 +139,7 @@ public final class TransactionParts {
   private int addWhole(CommandSpec spec, int flags, Args args, boolean alone) {
     int place = added++;
     writes |= spec.isWrite();
+    writesStreams |= spec.isWrite() && spec.group().equals("stream");
     if (eventOrder != null) {
       eventOrder.add(spec, args, table.rules());
     }
@@ -171,12 +177,10 @@ public final class TransactionParts {
       fits &= of.getFirst().commands.addOwn(spec, 0, args);
       replies.add(spec, of, null);
     } else if (spec.across() == Across.STREAMS) {
+      mayFailInPart |= !alone && spec.changesReadKeys();
       replies.commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order), null));
     } else if (spec.across() == Across.PAIRS_WITH_OPTIONS && split.hasIndependentPairs()) {
-      for (int i = 0; i < of.size(); i++) {
-        fits &= of.get(i).commands.addOwn(spec, 0, split.pairsOf(i));
-      }
-      replies.add(spec, of, null);
+      addPairs(spec, split);
     } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
         || alone && canBeVetoed(spec)) {
       for (int i = 0; i < of.size(); i++) {
@@ -189,6 +193,28 @@ public final class TransactionParts {
     return count;
   }
 
+  /**
+   * Gives each group its pairs of an MSETEX with NX or XX. The caller must execute all shares or
+   * none. Returns false, and does nothing, for any other command.
+   */
+  public boolean splitPairs(CommandSpec spec, Args args) {
+    KeySplit split = new KeySplit(spec, args, table);
+    boolean splits = spec.across() == Across.PAIRS_WITH_OPTIONS && split.hasWholePairs();
+    if (splits) {
+      addPairs(spec, split);
+    }
+    return splits;
+  }
+
+  private void addPairs(CommandSpec spec, KeySplit split) {
+    List<Part> of = new ArrayList<>();
+    for (int i = 0; i < split.parts(); i++) {
+      of.add(part(split.group(i)));
+      fits &= of.getLast().commands.addOwn(spec, 0, split.pairsOf(i));
+    }
+    replies.add(spec, of, null);
+  }
+
   /** Behind the names of all streams stands what is wanted of each. Returns the names. */
   private List<byte[]> splitStreams(CommandSpec spec, Args args, List<Part> of, int[] order) {
     List<byte[]> streams = new ArrayList<>();
@@ -196,7 +222,7 @@ public final class TransactionParts {
       streams.add(args.bytes(keys.index()));
     }
     for (int i = 0; i < of.size(); i++) {
-      fits &= of.get(i).commands.add(spec, StreamParts.only(args, order, i));
+      fits &= of.get(i).commands.addOwn(spec, 0, StreamParts.only(args, order, i));
     }
     return streams;
   }
@@ -259,6 +285,17 @@ public final class TransactionParts {
     return carriesData;
   }
 
+  /**
+   * Whether only a plan gives the results of one group. An XREADGROUP in a block may fail in just
+   * one of its groups. Fetched values are assigned again, which fails the watches of keys that only
+   * a command on all keys or a consumer group has used. A plan cannot flush a large group.
+   */
+  public boolean needsPlan() {
+    return (mayFailInPart || carriesData && (writesStreams || !ofAllKeys.isEmpty()))
+        && clusterVersion() >= ClusterVersion.LOCKED_TRIALS
+        && ofAllKeys.stream().noneMatch(each -> each.spec().isWrite());
+  }
+
   /** Null while keyspace events are off. */
   public EventOrder eventOrder() {
     return eventOrder;
@@ -276,7 +313,10 @@ public final class TransactionParts {
 
   /** Adds something that a part is to do. */
   public void add(CommandSpec spec, Args args, Part part) {
-    fits &= part.commands.add(spec, args);
+    fits &=
+        clusterVersion() >= ClusterVersion.LOCKED_TRIALS
+            ? part.commands.addOwn(spec, 0, args)
+            : part.commands.add(spec, args);
     changes = true;
   }
 

@@ -1,7 +1,10 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.LargeLimits;
@@ -25,6 +28,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
           "INDETERMINATE the transaction may have been executed, but its replies do not fit the"
               + " router's heap (-Xmx)");
 
+  private final Endings endings;
   protected final TransactionContext context;
   protected final TransactionBatch<T> batch;
   protected final T first;
@@ -44,6 +48,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
 
   @SuppressWarnings("this-escape") // The round calls its owner only after a part has been sent.
   protected Attempt(Endings endings, TransactionBatch<T> batch) {
+    this.endings = endings;
     this.context = endings.context();
     this.batch = batch;
     this.first = batch.first();
@@ -76,6 +81,9 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   public final HeldReplies account() {
     return account;
   }
+
+  /** Whether another attempt follows if the fetched values are too large. */
+  protected abstract boolean mayAvoidFetch();
 
   /** Whether a commit may change anything. */
   protected abstract boolean writes();
@@ -291,8 +299,35 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     };
   }
 
+  /** The transaction's ID as the groups know it; only once a group has been asked. */
+  public final byte[] name() {
+    return endings.name(round.number()).bytes(0);
+  }
+
+  /** Has a group that holds keys for this attempt keep a piece of a value. */
+  public final void stage(int group, CommandSpec row, Args piece, Consumer<byte[]> then) {
+    GroupLink link = context.link(group);
+    Consumer<byte[]> staged =
+        reply -> {
+          if (reply[0] == '+') {
+            then.accept(reply);
+          } else {
+            refused(group, Refusal.ENDED);
+          }
+        };
+    if (link == null
+        || !context.send(link, row, false, piece, answer(group, staged, this::failed))) {
+      fail(Failure.busy(group));
+    }
+  }
+
   /** Runs a command on fetched values, at any replica of the group. */
   public final void evaluate(int group, boolean resp3, Args command, Consumer<byte[]> then) {
-    context.evaluate(group, resp3, command, answer(group, then, this::failed));
+    // The size of pieces is a setting, with which tests reach the paths for large values cheaply.
+    if (mayAvoidFetch() && context.loop.clusterClient().large().isSplit(command)) {
+      failed(Failure.of(Signal.TooLarge.VALUES));
+    } else {
+      context.evaluate(group, resp3, command, answer(group, then, this::failed));
+    }
   }
 }

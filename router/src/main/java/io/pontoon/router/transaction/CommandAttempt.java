@@ -1,12 +1,10 @@
 package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
-import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.LargeLimits;
@@ -18,10 +16,10 @@ import io.pontoon.router.scatter.ReplyRecipe;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.PrepareRound.Order;
 import io.pontoon.router.transaction.transfer.Transfer;
+import io.pontoon.router.transaction.transfer.TransferChooser;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * The attempt of commands that are known in advance. It decides what the parts contain in each
@@ -54,7 +52,6 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
     EXECUTE
   }
 
-  private final Endings endings;
   private final CommandBatch history;
   private final TransactionParts parts;
   private Stage stage;
@@ -75,14 +72,13 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
 
   CommandAttempt(Endings endings, CommandBatch history, TransactionParts parts) {
     super(endings, history.batch);
-    this.endings = endings;
     this.history = history;
     this.parts = parts;
   }
 
   void begin() {
     if (parts.carriesData()) {
-      transfer = first.transfers.choose(parts, () -> endings.name(round.number()).bytes(0));
+      transfer = first.transfers.choose(parts, this::name);
       transfer.ask();
     }
     first.remember(parts);
@@ -165,7 +161,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
       part.commands.addFlags(CommandCodec.ALLOW_FULL_DISK);
     }
     return new PartRequest(
-        flags, part.commands, List.of(), part.watches, part.watched, first.session.resp3());
+        flags, part.commands, part.unnamed, part.watches, part.watched, first.session.resp3());
   }
 
   @Override
@@ -197,29 +193,13 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
         account.reuseReservation();
         evaluate(round.groups().getFirst(), first.session.resp3(), command, this::resume);
       }
-      case Transfer.Stage(int group, Args piece) -> stage(group, piece);
+      case Transfer.Stage(int group, Args piece) ->
+          stage(group, context.rows.stageFor(parts), piece, this::resume);
     }
   }
 
   private void resume(byte[] reply) {
     take(transfer.resume(reply));
-  }
-
-  private void stage(int group, Args piece) {
-    GroupLink link = context.link(group);
-    Consumer<byte[]> staged =
-        reply -> {
-          if (reply[0] == '+') {
-            resume(reply);
-          } else {
-            refused(group, Refusal.ENDED);
-          }
-        };
-    CommandSpec row = context.rows.stageFor(parts);
-    if (link == null
-        || !context.send(link, row, false, piece, answer(group, staged, this::failed))) {
-      fail(Failure.busy(group));
-    }
   }
 
   private void fetchMoreKeys() {
@@ -386,9 +366,17 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   }
 
   @Override
+  protected boolean mayAvoidFetch() {
+    return TransferChooser.fetches(transfer)
+        && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS;
+  }
+
+  @Override
   protected void failed(Failure failure) {
     if (first.transfers.stagesAfter(failure)) {
       giveUp(() -> context.loop.later(0, batch::begin));
+    } else if (failure.is(Failure.Kind.TOO_LARGE) && mayAvoidFetch()) {
+      giveUp(() -> context.loop.later(0, history::handOver));
     } else {
       fail(failure);
     }

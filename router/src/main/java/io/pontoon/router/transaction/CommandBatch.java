@@ -2,6 +2,7 @@ package io.pontoon.router.transaction;
 
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.scatter.TransactionParts;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,10 +43,22 @@ final class CommandBatch implements Runnable {
     for (ClientTransaction each : batch.members().subList(1, batch.members().size())) {
       each.addTo(parts);
     }
-    if (batch.members().size() > 1 && (parts.carriesData() || !parts.fits())) {
+    if (batch.members().size() > 1 && (parts.carriesData() || parts.needsPlan() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
+    } else if (parts.needsPlan()) {
+      handOver();
     } else {
       new CommandAttempt(endings, this, parts).begin();
     }
+  }
+
+  /** Has the batch's only transaction planned instead. None of its attempts has had an effect. */
+  void handOver() {
+    ClientTransaction only = batch.first();
+    batch.release();
+    Objects.requireNonNull(endings.context().planning)
+        .plan(
+            new TransactionCoordinator.Command(only.session, only.spec, only.command, only.sink),
+            only.numbered);
   }
 }

@@ -24,6 +24,9 @@ public final class TransactionContext {
   public final TransferRows rows;
   final MigrationPauses migrationPauses;
 
+  /** Null until the loop's planner exists. */
+  TransactionCoordinator.Planning planning;
+
   /** Valid until it is filled again. */
   public final Args args = new Args();
 

@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry to transactions over several groups, one for each loop. A {@link RetryDriver} queues
@@ -56,6 +57,17 @@ public final class TransactionCoordinator {
     ClientTransaction transaction = ClientTransaction.of(context, commands);
     driver.run(transaction, since, !transaction.mayTakeLong());
     transaction.dropParts();
+  }
+
+  /** Executes as a plan what an ordinary transaction cannot execute as one group would. */
+  public interface Planning {
+    /** {@code numbered} is null for a write without a number. */
+    void plan(Command command, @Nullable NumberedWrite numbered);
+  }
+
+  /** Must be called before the first transaction. */
+  public void handOverTo(Planning planning) {
+    context.planning = planning;
   }
 
   public Endings endings() {

@@ -172,7 +172,7 @@ class PathChooserTest {
     "xread streams A B 0 0,   SNAPSHOT_READ SNAPSHOT_READ TRANSACTION TRANSACTION",
     ":exec_ro id 2 A B,       SNAPSHOT_READ SNAPSHOT_READ TRANSACTION TRANSACTION",
     ":gather A B,             SPLIT SPLIT TRANSACTION SPLIT",
-    ":watch id 0 A B,         BOUNCE BOUNCE BOUNCE BOUNCE",
+    ":watch id 0 A B,         SPLIT SPLIT SPLIT SPLIT",
     ":block id 2 A B,         BOUNCE BOUNCE BOUNCE BOUNCE",
     ":await t A B x,            BOUNCE BOUNCE BOUNCE BOUNCE",
     ":run_script h f s 2 A B, BOUNCE BOUNCE BOUNCE BOUNCE"

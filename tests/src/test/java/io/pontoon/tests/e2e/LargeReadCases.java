@@ -76,7 +76,7 @@ final class LargeReadCases {
     }
   }
 
-  private static long groupOf(RespConnection client, String key) {
+  static long groupOf(RespConnection client, String key) {
     List<Reply> route = client.ask("ROUTE", key).parts();
     return route.get(route.stream().map(Reply::text).toList().indexOf("group") + 1).number();
   }

@@ -65,7 +65,7 @@ class LargeRepliesTest {
     }
   }
 
-  private static List<String> withHeap(int heapMib, List<String> command) {
+  static List<String> withHeap(int heapMib, List<String> command) {
     String script = "PONTOON_JAVA_OPTS=\"$PONTOON_JAVA_OPTS $0\" exec \"$@\"";
     return Stream.concat(Stream.of("sh", "-c", script, "-Xmx" + heapMib + "m"), command.stream())
         .toList();

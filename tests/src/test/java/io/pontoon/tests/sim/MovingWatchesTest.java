@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
@@ -75,6 +76,32 @@ final class MovingWatchesTest extends Scenario {
     moveTo(2);
     run("WATCH staying; WATCH beyond");
     assertEquals("[+OK]", run("MULTI; SET staying 1; EXEC"));
+  }
+
+  /** The router sends both keys to one group, which no longer has one of them. */
+  @ParameterizedTest
+  @CsvSource({"'', [+OK]", "SET moving other, []", "SET staying other, []"})
+  void aWatchThatAMoveSplitsInFlightHolds(String change, String expected) {
+    run("GET staying");
+    world.nodes().forEach(node -> delay(router(1), node, 2 * SECOND));
+    List<Supplier<String>> watch = send(watcher, router(1), keyed("WATCH moving staying"));
+    moveTo(2);
+    assertNull(watch.getFirst().get());
+    await("the watch", () -> watch.getFirst().get() != null);
+    if (!change.isEmpty()) {
+      check(keyed(change), "+OK");
+    }
+    assertEquals(expected, run("MULTI; SET beyond 1; EXEC"));
+  }
+
+  /** Such blocks once assigned all their keys again, also those that they had only read. */
+  @ParameterizedTest
+  @ValueSource(strings = {"EXISTS staying; DBSIZE", "XREADGROUP GROUP g c STREAMS staying >"})
+  void aBlockThatCopiesValuesFailsNoWatchOfAnUnchangedKey(String commands) {
+    call(keyed("XADD staying 1 a b; XGROUP CREATE staying g 0; SET moving 1"));
+    run("WATCH staying");
+    call(keyed("MULTI; RENAME moving beyond; " + commands + "; EXEC"));
+    assertEquals("[$1]", run("MULTI; GET beyond; EXEC"));
   }
 
   /** The change comes before, between or after two moves, which reunite the watched keys. */

@@ -288,7 +288,7 @@ public final class TransactionScenarios extends Scenario {
     await("the move", () -> groupOf(first) == 2);
     assertNull(reply.get(), "the reply came before the move");
     judge();
-    ask(watcher, router(1), keyed("MULTI; SET <a> 1; EXEC"), NIL, true);
+    ask(watcher, router(1), keyed("MULTI; SET <a> 1; EXEC"), "[+OK]", true);
   }
 
   /** A script for the first group that increments {@code <a>} and does not declare it. */

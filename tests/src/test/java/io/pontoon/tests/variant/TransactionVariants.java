@@ -276,8 +276,8 @@ final class TransactionVariants {
           Variant.of(
                   "a WATCH whose keys were split is rejected",
                   ROUTER + "dispatch/PathChooser.java",
-                  "return new Bounce(Refusal.MOVED);",
-                  "return Fixed.CROSS_SLOT;",
+                  "? Fixed.SPLIT\n",
+                  "? Fixed.CROSS_SLOT\n",
                   10,
                   "WATCH .* was: <-")
               .under("watched-keys-split", 0),

@@ -24,7 +24,7 @@ public final class Conditions {
 
   /**
    * In place of a digest, in a trial: any reply will do, and it is returned too. Since cluster
-   * version 6.
+   * version 6, and since version 11 for all commands of a part that only holds its keys.
    */
   public static final long RETURNED = 2;
 

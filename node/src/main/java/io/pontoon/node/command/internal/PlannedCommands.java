@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
+import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.Binder;
@@ -122,17 +123,31 @@ public final class PlannedCommands {
     }
     x.settings().useThoseOf(id);
     int events = x.events.mark();
+    boolean returnsReplies = isLockedTrial(x);
+    if (returnsReplies) {
+      x.reply.array(x.args.count() - compound.firstCommand(x.args) - 1);
+    }
     x.events.invalidateInTrial(true);
     boolean hold = tryAll(x, begin);
     x.events.invalidateInTrial(false);
     x.settings().useNewest();
-    if (hold) {
+    if (!hold) {
+      x.events.rollBack(events);
+    } else if (!returnsReplies) {
       x.reply.truncate(begin);
       x.reply.array(0);
-    } else {
-      x.events.rollBack(events);
     }
     return hold;
+  }
+
+  /** Whether the current command is a part that locks its keys and returns all its replies. */
+  private boolean isLockedTrial(Execution x) {
+    return compound.isPart(x.spec())
+        && x.settings().entryVersion() >= ClusterVersion.LOCKED_TRIALS
+        && PartHeader.has(x.args, PartHeader.HOLDS)
+        && !PartHeader.has(x.args, PartHeader.IN_PLACE)
+        && compound.firstCommand(x.args) + 1 < x.args.count()
+        && conditions(x).isReturned(0);
   }
 
   /** Whether the plan is stale because a key has expired; the reply then says so. */
@@ -193,15 +208,17 @@ public final class PlannedCommands {
 
   /** Runs the commands. A failed condition replaces the reply from {@code begin} on. */
   private boolean runAll(Execution x, int begin) {
+    boolean returnsAll = isLockedTrial(x);
+    int most = returnsAll ? Integer.MAX_VALUE : RETURNED_BYTES_MAX;
     Conditions conditions = conditions(x);
     int first = compound.firstCommand(x.args) + 1;
     int at = x.reply.length();
     boolean hold = true;
     long grown = 0;
-    for (int i = first; hold && i < x.args.count() && at - begin <= RETURNED_BYTES_MAX; i++) {
+    for (int i = first; hold && i < x.args.count() && at - begin <= most; i++) {
       x.reply.truncate(at);
       long before = x.keyspace.traffic().grown();
-      run(x, conditions, i, i - first);
+      run(x, conditions, i, i - first, returnsAll);
       grown += x.nested().spec().hasKeys() ? x.keyspace.traffic().grown() - before : 0;
       if (grown > GROWTH_MAX) {
         x.result.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
@@ -214,7 +231,8 @@ public final class PlannedCommands {
         hold = false;
       } else {
         hold = x.mayLookAt(0);
-        at = conditions.isReturned(i - first) && !x.spec().isWrite() ? x.reply.length() : at;
+        boolean isReturned = returnsAll || conditions.isReturned(i - first) && !x.spec().isWrite();
+        at = isReturned ? x.reply.length() : at;
       }
     }
     return hold;
@@ -240,14 +258,15 @@ public final class PlannedCommands {
     int first = compound.firstCommand(x.args) + 1;
     int begin = x.reply.length();
     for (int i = first; i < x.args.count(); i++) {
-      run(x, conditions, i, i - first);
+      run(x, conditions, i, i - first, false);
       x.reply.truncate(begin);
     }
     x.settings().useNewest();
     x.reply.array(0);
   }
 
-  private void run(Execution x, Conditions conditions, int argument, int index) {
+  /** {@code isKept}: whether the reply becomes a part of one that the group must store. */
+  private void run(Execution x, Conditions conditions, int argument, int index, boolean isKept) {
     Execution each = x.nested();
     int flags = CommandCodec.flags(x.args.array(), x.args.offset(argument));
 
@@ -260,10 +279,16 @@ public final class PlannedCommands {
         conditions.seed(index));
     each.unixAhead(conditions.unixAhead(x.unixAhead()));
     each.script.markPlanned();
+    if (isKept) {
+      each.result.beginWithin(x.result);
+    }
     boolean resp3 = x.reply.resp3();
     x.reply.protocol((flags & CommandCodec.RESP3) != 0);
     commands.run(each);
     x.reply.protocol(resp3);
     x.endCall(each);
+    if (isKept) {
+      x.result.endWithin(each.result);
+    }
   }
 }

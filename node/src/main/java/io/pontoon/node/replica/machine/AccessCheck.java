@@ -28,17 +28,22 @@ import org.jspecify.annotations.Nullable;
 final class AccessCheck {
   private final CompoundCommand compound;
   private final int copy;
+  private final int withStaged;
 
   AccessCheck(CommandTable table) {
     compound = new CompoundCommand(table);
     copy = table.find("copy").id();
+    withStaged = table.internal("with_staged").id();
   }
 
   /** Executes the current command of {@code x} under a guard for its keys. */
   void run(Execution x, CommandFunction command) {
     CommandSpec spec = x.spec();
     // Skip a commit: it executes prepared commands, whose keys were named and locked at prepare.
-    if (compound.endsPart(spec) || !KeyReach.STANDARD.isExactByName(spec, x.args)) {
+    // Skip with_staged too: its part and the command within it name all keys.
+    if (compound.endsPart(spec)
+        || spec.id() == withStaged
+        || !KeyReach.STANDARD.isExactByName(spec, x.args)) {
       command.run(x);
       return;
     }

@@ -69,6 +69,11 @@ public final class LargeLimits {
     return pieceBytes;
   }
 
+  /** The size in bytes above which a command is sent in pieces. */
+  public int wholeMax() {
+    return wholeMax;
+  }
+
   /** Whether the command is sent to its group in pieces. */
   public boolean isSplit(Args args) {
     return CommandCodec.sizeBound(args) > wholeMax;

@@ -247,8 +247,8 @@ public final class Transactions {
         new ScatterGather()
             .observe(
                 each -> {
-                  // A move has spread the keys on the way. They are not watched, so EXEC answers
-                  // nil.
+                  // Before cluster version 11, keys that a move has spread on the way are not
+                  // watched, so EXEC answers nil.
                   if (Signal.of(each) == Refusal.MOVED) {
                     transaction.watchesSeveral();
                   }

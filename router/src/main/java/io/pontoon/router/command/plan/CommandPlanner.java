@@ -143,7 +143,7 @@ public final class CommandPlanner {
    * Returns a procedure that fails with {@code error}. An error caused by the cluster's state ends
    * the entire transaction; any other error becomes the reply to this one command.
    */
-  private static Procedure failing(String error) {
+  static Procedure failing(String error) {
     RespWriter to = new RespWriter(64);
     to.error(error);
     byte[] line = to.toBytes();

@@ -36,6 +36,8 @@ final class Plan {
   /** Bytes in a part for a call beside its arguments, about. */
   private static final int CALL_OVERHEAD = 48;
 
+  private static final int BYTES_MAX = ClientBatch.COMMAND_MAX - (64 << 10);
+
   private static final int CACHED_REPLY_MAX = 4096;
 
   private static final int CACHED_BYTES_MAX = 1 << 20;
@@ -255,6 +257,16 @@ final class Plan {
     writesAllKeys |= call.spec.isOfAllKeys() && isWrite;
   }
 
+  /** Notes the keys of a call that is not added, so that a later attempt locks them. */
+  void use(Call call) {
+    call.keys.forEach(this::key);
+  }
+
+  /** Whether a trial has fixed the time of the group's calls. */
+  boolean hasTime(int id) {
+    return group(id).time != Conditions.NOW;
+  }
+
   /** Whether such a call is executed again when the plan is prepared, which shows its errors. */
   boolean keeps(CommandSpec spec) {
     return !isLocked || spec.isWrite() || spec.changesReadKeys();
@@ -391,7 +403,7 @@ final class Plan {
     }
     CommandList list = new CommandList();
     list.add(compound.conditions(), Args.of(List.of(conditions.encode())));
-    some.forEach(call -> list.add(call.spec, call.flags, call.args));
+    some.forEach(call -> list.addOwn(call.spec, call.flags, call.args));
     return list;
   }
 
@@ -420,7 +432,12 @@ final class Plan {
 
   /** Whether it may not fit one command of the log. */
   boolean isTooLarge() {
-    return bytes > ClientBatch.COMMAND_MAX - (64 << 10);
+    return bytes > BYTES_MAX;
+  }
+
+  /** Whether it surely fits with further calls of this size, whose keys count twice. */
+  boolean hasRoom(long more) {
+    return bytes + 2 * more <= BYTES_MAX;
   }
 
   long heapBytes() {

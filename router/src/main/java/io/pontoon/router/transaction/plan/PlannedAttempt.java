@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -104,6 +105,12 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   /** Whether groups have been asked to execute a chunk. */
   private boolean hasChunks;
+
+  /** The replies of each group to a locked trial; null unless one is in flight. */
+  private Map<Integer, byte[]> triedLocked;
+
+  /** Identifies the call whose values are being fetched; null for none. */
+  private Integer fetching;
 
   /** The parts of the current locking phase. */
   private IntFunction<PartRequest> holding = this::firstLocks;
@@ -288,7 +295,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     int flags =
         history.locksAll()
             ? PartHeader.HOLDS | PartHeader.ALL_KEYS
-            : history.hasChunks() ? IN_PLACE : PartHeader.HOLDS;
+            : history.expectsChunks() ? IN_PLACE : PartHeader.HOLDS;
     return part(group, flags, new CommandList(), locks.getOrDefault(group, List.of()));
   }
 
@@ -333,6 +340,63 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
           }
           then.run();
         });
+  }
+
+  /**
+   * Locks the keys of these calls, and has their groups execute and undo them. {@code then} takes
+   * the array of each group's replies.
+   *
+   * @param unnamed the further keys that a group's calls use
+   */
+  void tryLocked(
+      Map<Integer, List<Call>> calls,
+      IntFunction<List<byte[]>> unnamed,
+      Consumer<Map<Integer, byte[]>> then) {
+    calls.keySet().forEach(round::enlist);
+    triedLocked = new HashMap<>();
+    lock(
+        Order.NO_WAIT,
+        group ->
+            calls.containsKey(group)
+                ? part(
+                    group,
+                    PartHeader.HOLDS,
+                    plan.encode(group, calls.get(group), false, context.compound),
+                    unnamed.apply(group))
+                : renewal(group),
+        () -> {
+          Map<Integer, byte[]> replies = triedLocked;
+          replies.keySet().retainAll(calls.keySet());
+          triedLocked = null;
+          then.accept(replies);
+        });
+  }
+
+  /** Whether the values of this call have proved too large to fetch; see {@link #fetches}. */
+  boolean hasLargeValues(int call) {
+    return history.hasLargeValues(call);
+  }
+
+  /** Names the call whose values are being fetched, by a hash of its arguments; null for none. */
+  void fetches(Integer call) {
+    fetching = call;
+  }
+
+  @Override
+  protected boolean mayAvoidFetch() {
+    return fetching != null && !history.hasLargeValues(fetching);
+  }
+
+  /**
+   * Begins again so as to stage the values that are being fetched. Returns false, and does nothing,
+   * if an attempt has already tried that.
+   */
+  boolean stageInstead() {
+    boolean stages = mayAvoidFetch();
+    if (stages) {
+      giveUp(() -> history.largeValues(fetching, plan.keysOfAllChunks()));
+    }
+    return stages;
   }
 
   /** The first chunk locks them, so that none expires before the procedure comes to it. */
@@ -380,7 +444,11 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   @Override
   public void onGranted(int group, byte[] replies) {
     granted();
-    sliceReply = ReplyScan.number(replies, 0) > 0 ? replies : sliceReply;
+    if (triedLocked != null) {
+      triedLocked.put(group, replies);
+    } else if (ReplyScan.number(replies, 0) > 0) {
+      sliceReply = replies;
+    }
   }
 
   /** The procedure has run, or got a reply. */
@@ -615,7 +683,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   @Override
   protected void aborted() {
-    if (isLong || hasChunks) {
+    if (isLong || hasChunks || history.expectsChunks()) {
       history.worked(progressedAt - began);
     }
     onGiveUp.run();
@@ -627,6 +695,9 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   }
 
   void tooLarge() {
+    if (stageInstead()) {
+      return;
+    }
     fail(
         Failure.of(
             "ERR the script's commands are larger than 16 MiB, the most that one transaction may"
@@ -639,7 +710,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
       retry(PrepareRound.PAUSE_NANOS, failure);
     } else if (failure.is(Failure.Kind.OOM) && batch.members().size() == 1 && !isOverMemory()) {
       giveUp(history::overMemory);
-    } else {
+    } else if (!failure.is(Failure.Kind.TOO_LARGE) || !stageInstead()) {
       fail(failure);
     }
   }

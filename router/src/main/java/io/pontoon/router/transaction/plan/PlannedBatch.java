@@ -8,6 +8,7 @@ import io.pontoon.router.transaction.TransactionBatch;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -27,6 +28,9 @@ public final class PlannedBatch {
   /** So many long attempts at most do not count against the deadline. */
   private static final int LONG_ATTEMPTS_MAX = 8;
 
+  /** Once so many calls have had large values, all calls stage theirs, which ends the restarts. */
+  private static final int LARGE_CALLS_MAX = 2;
+
   private static final Failure TIMED_OUT =
       Failure.of("BUSY scripts hold its keys for longer than the deadline; not executed");
   private static final Failure CONFLICTS =
@@ -39,6 +43,7 @@ public final class PlannedBatch {
   private final RecentValues recentValues;
 
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
+  private final Set<Integer> largeCalls = new HashSet<>(0);
   private boolean locksAll;
   private boolean locksCluster;
   private boolean lockedForClock;
@@ -125,8 +130,26 @@ public final class PlannedBatch {
   }
 
   /** Whether the next attempt will probably be sent in chunks. */
-  boolean hasChunks() {
-    return hasChunks;
+  boolean expectsChunks() {
+    return hasChunks || !largeCalls.isEmpty();
+  }
+
+  /** Whether the call with this hash is to stage its values instead of fetching them. */
+  boolean hasLargeValues(int call) {
+    return largeCalls.size() >= LARGE_CALLS_MAX || largeCalls.contains(call);
+  }
+
+  /**
+   * The values of this call are too large to fetch. Staging is costly, so the next attempt first
+   * locks these keys, unless {@code keys} is null.
+   */
+  void largeValues(int call, Set<ByteBuffer> keys) {
+    largeCalls.add(call);
+    if (keys != null) {
+      locks.addAll(keys);
+    }
+    batch.restartDeadline();
+    batch.retry(0, CONFLICTS);
   }
 
   /** A long attempt is given up that has made progress for so many nanoseconds. */

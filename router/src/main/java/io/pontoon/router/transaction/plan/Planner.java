@@ -9,6 +9,7 @@ import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.link.LinkedCommands;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
@@ -61,6 +62,7 @@ public final class Planner {
   private final TransactionContext context;
   private final PlannedAttempt attempt;
   private final Plan plan;
+  private final LockedCalls locked;
   private final RouteTable routes;
   private final KeyCursor cursor = new KeyCursor();
   private final SplittableRandom seeds;
@@ -72,6 +74,7 @@ public final class Planner {
     this.context = context;
     this.attempt = attempt;
     this.plan = plan;
+    this.locked = new LockedCalls(this, attempt, plan, context);
     this.routes = routes;
     this.seeds = new SplittableRandom(context.randomness.nextLong());
   }
@@ -169,6 +172,10 @@ public final class Planner {
     if (routes.hasKeyspaceEvents()) {
       plan.eventOrder().add(call.spec, call.args, routes.rules());
     }
+    if (locked.areNeeded(CommandCodec.sizeBound(call.args))) {
+      locked.call(call, then);
+      return;
+    }
     boolean isAssumed = !isReplyUsed && maySkipTrial(call.spec);
     if (isAssumed) {
       assume(call);
@@ -223,8 +230,36 @@ public final class Planner {
           !isReplyUsed && !spec.isOfAllKeys() && maySkipTrial(spec) ? OK : null,
           then);
     } else {
-      ask(transfer(spec, flags, args, parts), parts, flags, then);
+      callWithValues(spec, flags, args, parts, then);
     }
+  }
+
+  /** Fetches the values or elements that a command needs, or stages values that are too large. */
+  private void callWithValues(
+      CommandSpec spec, int flags, Args args, TransactionParts parts, Consumer<byte[]> then) {
+    Transfer transfer = transfer(spec, flags, args, parts);
+    if (!TransferChooser.fetches(transfer) || !locked.arePossible()) {
+      ask(transfer, parts, flags, then);
+      return;
+    }
+    int hash = spec.id();
+    for (cursor.reset(spec, args); cursor.next(); ) {
+      hash = 31 * hash + Arrays.hashCode(args.bytes(cursor.index()));
+    }
+    if (attempt.hasLargeValues(hash) && locked.transfer(spec, flags, args, then)) {
+      return;
+    }
+    attempt.fetches(hash);
+    ask(
+        transfer,
+        parts,
+        flags,
+        reply -> {
+          if (!(Signal.of(reply) instanceof Signal.TooLarge) || !attempt.stageInstead()) {
+            attempt.fetches(null);
+            then.accept(reply);
+          }
+        });
   }
 
   TransactionParts split(CommandSpec spec, int flags, Args args) {
@@ -494,10 +529,13 @@ public final class Planner {
           });
       return;
     }
+    boolean isLarge = locked.areNeeded(parts);
     for (Part part : parts.parts()) {
       calls(part, flags).forEach(this::assume);
     }
-    if (fits(parts)) {
+    if (isLarge && parts.fits() && plan.endChunkOfWrites()) {
+      attempt.sendChunk(() -> then.accept(reply));
+    } else if (fits(parts)) {
       then.accept(reply);
     }
   }
@@ -535,11 +573,11 @@ public final class Planner {
   }
 
   /** Null unless the first reply of some part is an error. */
-  private static byte[] firstError(TransactionParts parts) {
+  static byte[] firstError(TransactionParts parts) {
     for (Part part : parts.parts()) {
-      int first = ReplyScan.afterLine(part.replies, 0);
+      int first = part.replies.length == 0 ? 0 : ReplyScan.afterLine(part.replies, 0);
       if (first < part.replies.length && ReplyScan.isError(part.replies, first)) {
-        return Arrays.copyOfRange(part.replies, first, part.replies.length);
+        return Arrays.copyOfRange(part.replies, first, ReplyScan.after(part.replies, first));
       }
     }
     return null;
@@ -567,6 +605,10 @@ public final class Planner {
 
   /** Gets the replies of all parts: the groups at once, and in each one command after the other. */
   private void tryParts(TransactionParts parts, int flags, Runnable then) {
+    if (locked.areNeeded(parts)) {
+      locked.call(parts, flags, then);
+      return;
+    }
     if (!fits(parts)) {
       return;
     }

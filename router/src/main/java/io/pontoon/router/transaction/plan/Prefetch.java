@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class Prefetch {
   private static final int BYTES_MAX = 1 << 20;
 
+  /** A larger call could make the trial too long for a request. */
+  private static final int CALL_BYTES_MAX = 4 << 20;
+
   private final Planner planner;
   private final PlannedAttempt attempt;
   private final Plan plan;
@@ -60,6 +63,10 @@ public final class Prefetch {
    * known, and otherwise null.
    */
   public byte @Nullable [] add(CommandSpec spec, int flags, Args args, boolean isReplyUsed) {
+    if (CommandCodec.sizeBound(args) > CALL_BYTES_MAX) {
+      skip();
+      return null;
+    }
     Call call = planner.inOneGroup(spec, flags, args);
     boolean isTried = isReplyUsed || spec.has(Trait.FOLLOWS_LINKS) || !attempt.mayAssume(spec);
     if (call != null) {

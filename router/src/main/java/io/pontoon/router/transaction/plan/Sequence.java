@@ -1,6 +1,6 @@
 package io.pontoon.router.transaction.plan;
 
-import io.pontoon.common.protocol.ClientBatch;
+import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.ReplyComposer;
 import java.util.List;
@@ -28,8 +28,8 @@ public record Sequence(List<Procedure> steps) implements Procedure {
     if (planner.isOver() || !planner.holdOnly(heldBefore + 2L * replies.length())) {
       return;
     }
-    if (replies.length() > 4 * ClientBatch.COMMAND_MAX) {
-      planner.cancel("ERR the replies are larger than 64 MiB together; not executed");
+    if (replies.length() > UploadHeader.COMMAND_MAX) {
+      planner.cancel("ERR the replies are larger than 1 GiB together; not executed");
     } else if (step == steps.size()) {
       result.accept(replies.toBytes());
     } else {

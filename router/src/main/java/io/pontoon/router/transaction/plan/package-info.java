@@ -52,6 +52,16 @@
  *       executes each chunk.
  * </ul>
  *
+ * <h2>Large values</h2>
+ *
+ * <p>If a call's values prove too large to fetch, the procedure runs again, and {@code LockedCalls}
+ * stages them. Its trials go through the log and lock their keys; so do those of calls whose
+ * arguments must be uploaded. An ordinary transaction stages only values that it has not changed,
+ * and is otherwise {@code HandedOver} to the planner.
+ *
+ * <p>Rejected: moving the slots into one group. A slot can be far larger than the value, and the
+ * command would depend on the controller and on rebalancing.
+ *
  * <h2>When a group leaves a script to the router</h2>
  *
  * <p>A group that cannot finish a script undoes it, and the router runs it without an error. Even

@@ -106,7 +106,7 @@ public final class ElementPlan implements Transfer {
       parts
           .partOf(args.bytes(0))
           .commands
-          .add(row("sismember"), args(args.bytes(0), args.bytes(2)));
+          .addOwn(row("sismember"), 0, args(args.bytes(0), args.bytes(2)));
       parts.partOf(args.bytes(1)).commands.add(row("scard"), args(args.bytes(1)));
     } else {
       byte[] end =

@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * keys, each source goes piece by piece to the group that is to carry out its command. The router
  * has one piece at a time.
  */
-final class StagingPlan implements Transfer {
+public final class StagingPlan implements Transfer {
 
   /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
   private record Command(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
@@ -44,7 +44,11 @@ final class StagingPlan implements Transfer {
     }
 
     List<Key> written() {
-      return keys.stream().filter(Key::isWritten).toList();
+      List<Key> written = keys.stream().filter(Key::isWritten).toList();
+      // Of the destinations that GEORADIUS names, only the last one counts.
+      return written.size() > 1 && spec.has(Trait.COPIES)
+          ? List.of(Collections.max(written, Comparator.comparing(Key::index)))
+          : written;
     }
   }
 
@@ -73,23 +77,33 @@ final class StagingPlan implements Transfer {
   /** Where the next piece of the first transfer begins. */
   private byte[] position = {};
 
-  private StagingPlan(TransferRows rows, TransactionParts parts, Supplier<byte[]> transactionId) {
+  /** The number of the next value that is staged. */
+  private int nextValue;
+
+  private StagingPlan(
+      TransferRows rows, TransactionParts parts, Supplier<byte[]> transactionId, int firstValue) {
+    this.nextValue = firstValue;
     this.rows = rows;
     this.transactionId = transactionId;
     this.parts = parts;
   }
 
-  /** Null when the command, or one of the transaction, cannot be carried out in this way. */
-  static StagingPlan of(
+  /**
+   * Null when the command, or one of the transaction, cannot be carried out in this way.
+   *
+   * @param firstValue how many values the transaction has staged before
+   */
+  public static StagingPlan of(
       TransferRows rows,
       CommandSpec spec,
       Args args,
       TransactionParts parts,
-      Supplier<byte[]> transactionId) {
+      Supplier<byte[]> transactionId,
+      int firstValue) {
     if (parts.clusterVersion() < rows.stage().clusterVersion() || parts.needsAllKeys()) {
       return null;
     }
-    StagingPlan plan = new StagingPlan(rows, parts, transactionId);
+    StagingPlan plan = new StagingPlan(rows, parts, transactionId, firstValue);
     if (rows.compound().isTransaction(spec)) {
       for (int i = rows.compound().firstCommand(args); i < args.count(); i++) {
         Args held = new Args();
@@ -123,7 +137,7 @@ final class StagingPlan implements Transfer {
    */
   private boolean isPossible() {
     Set<ByteBuffer> changed = new HashSet<>();
-    int values = 0;
+    int values = nextValue;
     for (Command step : steps) {
       if (step.spec.has(Trait.TO_OTHER_DATABASE)) {
         return false; // it changes a key that it does not name
@@ -151,6 +165,11 @@ final class StagingPlan implements Transfer {
   private static boolean hasPatterns(Command step) {
     return step.spec.across() == Across.PATTERNS
         && IntStream.range(1, step.args.count()).anyMatch(i -> step.args.text(i).contains("*"));
+  }
+
+  /** The number behind that of the last value that this plan stages. */
+  public int valuesEnd() {
+    return nextValue;
   }
 
   /** Has the groups hold all keys, and tell their sizes. */
@@ -225,7 +244,13 @@ final class StagingPlan implements Transfer {
         shares.put(first.part, withStaged(step, first, key -> ForeignKeys.WRITTEN));
       }
     }
-    commands.add(() -> parts.addShares(rows.withStaged(), shares));
+    commands.add(
+        () -> {
+          parts.addShares(rows.withStaged(), shares);
+          step.keys.stream()
+              .filter(key -> shares.containsKey(key.part))
+              .forEach(key -> key.part.unnamed.add(key.name.array()));
+        });
   }
 
   /** Returns what stands for the source, see {@link ForeignKeys}. */
@@ -233,7 +258,7 @@ final class StagingPlan implements Transfer {
     if (sizes.get(source.name) == 0) {
       return ForeignKeys.ABSENT;
     }
-    transfers.add(new Move(transfers.size(), source, anchor));
+    transfers.add(new Move(nextValue++, source, anchor));
     return transfers.getLast().number;
   }
 

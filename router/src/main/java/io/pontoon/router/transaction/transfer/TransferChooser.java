@@ -65,7 +65,7 @@ public final class TransferChooser {
       return new MergePlan(rows, spec, command, merge, parts, () -> maySlice = false);
     }
     StagingPlan staging =
-        transactionId == null ? null : StagingPlan.of(rows, spec, command, parts, transactionId);
+        transactionId == null ? null : StagingPlan.of(rows, spec, command, parts, transactionId, 0);
     mayStage = staging != null;
     if (staging != null && mustStage) {
       stagings++;
@@ -84,6 +84,11 @@ public final class TransferChooser {
     }
     mustStage = true;
     return true;
+  }
+
+  /** Whether the transfer fetches whole values, which a plan can avoid. */
+  public static boolean fetches(@Nullable Transfer transfer) {
+    return transfer instanceof FetchPlan;
   }
 
   /** Whether each transferred piece of a value extends the transaction's deadline. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.harness.TestSeed;
@@ -28,6 +29,8 @@ final class LargeValuesTest extends Scenario {
   private String target;
 
   private void begin(long seed) {
+    // A router then stages values from 512 KiB on, where it would otherwise fetch 16 MiB.
+    routerSettings = config -> config.with(RouterConfig.PIECE_BYTES, 32L << 10);
     start(
         seed,
         config ->
@@ -123,6 +126,30 @@ final class LargeValuesTest extends Scenario {
   }
 
   @Test
+  void aScriptStagesManyValuesAndSeesEachResult() {
+    begin(1);
+    fill("SADD <s>", "#~", 6);
+    expect(
+        "EVAL local\tn={}for\ti=1,4\tdo\tredis.call('SADD',KEYS[1],i)"
+            + "n[i]=redis.call('SUNIONSTORE',KEYS[2]..i,KEYS[1])+redis.call('SCARD',KEYS[2]..i)"
+            + "redis.call('DEL',KEYS[2]..i)end\treturn(n) 2 <s> {<t>}",
+        "[:1202, :1204, :1206, :1208]");
+    nothingIsLeft();
+  }
+
+  @Test
+  void aPlannedBlockKeepsItsNumberAndItsWatch() {
+    begin(1);
+    fill("RPUSH <s>", "#~", 6);
+    String block = "MULTI; RPUSH <s> x; RENAME <s> <t>; EXEC";
+    expect("WATCH <t>; SET <t> 1; " + block, "[]");
+    for (int twice = 0; twice < 2; twice++) {
+      expect("CLIENT SESSION once FROM 1; " + block, "[:601, +OK]");
+    }
+    nothingIsLeft();
+  }
+
+  @Test
   void aLeaderAndThenARouterDieMeanwhile() {
     underFaults(1);
   }
@@ -135,20 +162,39 @@ final class LargeValuesTest extends Scenario {
   @ParameterizedTest
   @MethodSource("worlds")
   void underFaults(long seed) {
+    underFaults(seed, "RENAME");
+  }
+
+  @Test
+  void aLeaderAndThenARouterDieWhileAScriptRenames() {
+    aScriptUnderFaults(1);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("worlds")
+  void aScriptUnderFaults(long seed) {
+    underFaults(
+        seed,
+        "EVAL redis.call('RPUSH',KEYS[1],1)local\tok=redis.call('RENAME',KEYS[1],KEYS[2])"
+            + "redis.call('RPOP',KEYS[2])return(ok) 2");
+  }
+
+  private void underFaults(long seed, String rename) {
     begin(seed);
     fill("RPUSH <s>", "#~", 12);
     String before = call(keyed("LRANGE <s> 0 -1"));
     long began = world.time();
-    expect("RENAME <s> <t>", "+OK");
+    expect(rename + " <s> <t>", "+OK");
     long takes = world.time() - began;
 
-    ask(keyed("RENAME <t> <s>"), "+OK");
+    ask(keyed(rename + " <t> <s>"), "+OK");
     pass(chance.between(0, takes));
     leader(1 + chance.below(2)).die(SimProcess.End.POWER_CUT);
     judge();
     pass(2 * SECOND);
 
-    ask(router(1), keyed("RENAME <s> <t>"), null);
+    ask(router(1), keyed(rename + " <s> <t>"), null);
     pass(chance.between(0, takes));
     world.nemesis().request(new MapChange.Depart(slotOf(target), 2, 1));
     pass(chance.between(0, takes / 2));

@@ -14,14 +14,16 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a stream into commands. The consumer groups always travel in the RESTORE payload, because
- * no command can create a pending entry whose stream entry has been deleted. That payload must be
- * sent first, but a dump has the groups after the entries. So the entries of a large stream wait in
- * a temporary file, and are added after the payload.
+ * no command restores all of their state. That payload must be sent first, but a dump has the
+ * groups after the entries. So the entries of a large stream wait in a temporary file, and are
+ * added after the payload.
  */
 @NullMarked
 public final class StreamPieces implements StreamVisitor {
@@ -38,7 +40,18 @@ public final class StreamPieces implements StreamVisitor {
    */
   static final long IDEMPOTENCE_DEFAULT = 100;
 
-  private record Id(long millis, long sequence) {
+  private record Id(long millis, long sequence) implements Comparable<Id> {
+    static Id parse(byte[] text) {
+      String[] parts = Words.keyword(text).split("-", 2);
+      return new Id(Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(parts[1]));
+    }
+
+    @Override
+    public int compareTo(Id other) {
+      int order = Long.compareUnsigned(millis, other.millis);
+      return order != 0 ? order : Long.compareUnsigned(sequence, other.sequence);
+    }
+
     @Override
     public String toString() {
       return Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence);
@@ -64,6 +77,8 @@ public final class StreamPieces implements StreamVisitor {
   @SuppressWarnings("ArrayRecordComponent")
   private record Produced(byte[] name, Id entry) {}
 
+  private record Claim(Group group, Reader consumer, Id id, Delivery delivery) {}
+
   private static final Id ZERO = new Id(0, 0);
 
   private final byte[] key;
@@ -71,7 +86,7 @@ public final class StreamPieces implements StreamVisitor {
   private final Path tempDirectory;
   private final List<Entry> entries = new ArrayList<>();
   private final List<Group> groups = new ArrayList<>();
-  private final List<List<byte[]>> claims = new ArrayList<>();
+  private final List<Claim> claims = new ArrayList<>();
   private final Map<Key, List<Produced>> producers = new LinkedHashMap<>();
   private final long[] idempotence = {IDEMPOTENCE_DEFAULT, IDEMPOTENCE_DEFAULT};
   private final long[] idempotenceCounts = {0, 0};
@@ -161,9 +176,7 @@ public final class StreamPieces implements StreamVisitor {
     if (delivery == null) {
       consumer.owned.add(id);
     } else {
-      List<byte[]> claim = Words.of("XCLAIM", key, group.name, consumer.name, 0, id);
-      claim.addAll(Words.of("TIME", delivery.at, "RETRYCOUNT", delivery.count, "FORCE", "JUSTID"));
-      claims.add(claim);
+      claims.add(new Claim(group, consumer, id, delivery));
     }
   }
 
@@ -201,15 +214,59 @@ public final class StreamPieces implements StreamVisitor {
       sink.whole(payload(last, deleted, added));
       return;
     }
+    NavigableSet<Id> placeholders = new TreeSet<>();
+    claims.forEach(claim -> placeholders.add(claim.id));
+    Id first = sendEntries(placeholders);
+    for (Claim claim : claims) {
+      List<byte[]> words =
+          Words.of("XCLAIM", key, claim.group.name, claim.consumer.name, 0, claim.id);
+      words.addAll(
+          Words.of(
+              "TIME", claim.delivery.at, "RETRYCOUNT", claim.delivery.count, "FORCE", "JUSTID"));
+      sink.moreUnawaited(words);
+    }
+    // XDEL records the largest deleted ID, which XSETID cannot reset. XTRIM does not record it.
+    NavigableSet<Id> trimmed = first == null ? placeholders : placeholders.headSet(first, false);
+    if (!trimmed.isEmpty()) {
+      sink.more(
+          first == null
+              ? Words.of("XTRIM", key, "MAXLEN", 0)
+              : Words.of("XTRIM", key, "MINID", first),
+          true);
+      trimmed.clear();
+    }
+    placeholders.forEach(id -> sink.moreUnawaited(Words.of("XDEL", key, id)));
+    sink.more(Words.of("XSETID", key, last, "ENTRIESADDED", added, "MAXDELETEDID", deleted), true);
+  }
+
+  /**
+   * Sends the groups and the entries, and returns the first entry's ID. XCLAIM needs an entry, so a
+   * placeholder is added for each claimed ID that the stream has deleted.
+   *
+   * @param claimed loses the IDs that have entries, so that those of the placeholders remain
+   */
+  private @Nullable Id sendEntries(NavigableSet<Id> claimed) {
+    Id first = null;
+    Id previous = ZERO;
     try (SpoolFile file = spool()) {
       sink.first(payload(ZERO, ZERO, 0));
       RdbInput in = new RdbInput(file.reader(), 0);
       while (!in.isAtEnd()) {
-        sink.moreUnawaited(CommandReader.next(in));
+        List<byte[]> add = CommandReader.next(in);
+        Id id = Id.parse(add.get(2));
+        claimed.remove(id);
+        claimed.subSet(previous, false, id, false).forEach(this::addPlaceholder);
+        sink.moreUnawaited(add);
+        first = first == null ? id : first;
+        previous = id;
       }
     }
-    claims.forEach(sink::moreUnawaited);
-    sink.more(Words.of("XSETID", key, last, "ENTRIESADDED", added, "MAXDELETEDID", deleted), true);
+    claimed.tailSet(previous, false).forEach(this::addPlaceholder);
+    return first;
+  }
+
+  private void addPlaceholder(Id id) {
+    sink.moreUnawaited(Words.of("XADD", key, id, "", ""));
   }
 
   private byte[] payload(Id lastId, Id deletedId, long entriesAdded) {

@@ -164,8 +164,12 @@ final class PlainFollower implements BatchSink, AutoCloseable {
 
   /** Replaces all keys by the mirror's. */
   void load(MirrorState mirror) throws IOException {
+    load(dump(mirror::dump));
+  }
+
+  void load(RdbInput dump) {
     keyspace.clear();
-    Snapshots.read(dump(mirror::dump), false, new Loader());
+    Snapshots.read(dump, false, new Loader());
     reset = null;
   }
 

@@ -60,6 +60,11 @@ public final class RdbWriter {
     return new ValueWriter(capacity, server, targetSpecific);
   }
 
+  /** Whether the dump has content that not all servers load. */
+  public boolean isTargetSpecific() {
+    return !targetSpecific.isEmpty();
+  }
+
   /** Which servers cannot load what was written, or what was left out for the target. */
   public List<String> warnings() {
     return targetSpecific.stream().flatMap(content -> content.warning(server).stream()).toList();

@@ -48,6 +48,11 @@ public final class ValueWriter {
     return target;
   }
 
+  /** Whether any value so far has had content that not all servers load. */
+  public boolean isTargetSpecific() {
+    return !targetSpecific.isEmpty();
+  }
+
   /** Records that the value holds something whose encoding depends on the target. */
   public void note(TargetSpecific content) {
     targetSpecific.add(content);

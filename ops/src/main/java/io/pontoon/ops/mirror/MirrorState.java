@@ -50,7 +50,7 @@ public interface MirrorState extends CutReader, AutoCloseable {
    * @param cutTime the time of the last cut that was sent, in ms since 1970; 0 before the first
    * @param memoryBytes the memory that the keys use outside the heap
    * @param skippedKeys how often a key was left out because the followers lack its type
-   * @param needsPontoon whether a value was written for Pontoon that not every Redis can load
+   * @param isTargetSpecific whether anything was written that not every Redis and Valkey accepts
    */
   record Status(
       boolean ready,
@@ -58,5 +58,5 @@ public interface MirrorState extends CutReader, AutoCloseable {
       long keys,
       long memoryBytes,
       long skippedKeys,
-      boolean needsPontoon) {}
+      boolean isTargetSpecific) {}
 }

@@ -38,6 +38,13 @@ class MirrorCommandTest {
   }
 
   @Test
+  void dataThatCannotBeMirroredIsNoFaultOfTheStore() throws Exception {
+    try (MirrorProcess mirror = new MirrorProcess()) {
+      assertRefused(1, "--skip-unsupported", mirror.run("--for=redis-7.0"));
+    }
+  }
+
+  @Test
   void aWrongKeyStopsIt() throws Exception {
     try (MirrorProcess mirror = new MirrorProcess()) {
       String wrong = mirror.file("wrong", "test " + "b".repeat(64));

@@ -91,6 +91,7 @@ final class BatchWriter {
       }
       flushIfFull();
     }
+    features.wrote(value.isTargetSpecific());
     flush();
     return cluster.batch().loss();
   }

@@ -92,6 +92,7 @@ final class CutExport {
             write(export, group, entry);
           }
         });
+    features.wrote(to.isTargetSpecific());
     return export.count();
   }
 

@@ -411,7 +411,7 @@ public final class Follower implements MirrorState {
         cluster == null ? 0 : cluster.keys(),
         cluster == null ? 0 : cluster.residentBytes(),
         features.skippedKeys(),
-        features.needsPontoon());
+        features.isTargetSpecific());
   }
 
   private void unload() {

@@ -12,13 +12,14 @@ import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.mirror.FollowerProfile;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ final class FollowerFeatures {
 
   private static final int WITH_ARRAYS = 808;
 
+  /** What every follower knows, whatever {@code --for} says. */
+  private static final FollowerFeatures OLDEST =
+      new FollowerFeatures(new FollowerProfile(RdbTarget.parse("redis-7.0"), Set.of(), false));
+
   private final FollowerProfile profile;
   private final int release;
 
@@ -41,7 +46,7 @@ final class FollowerFeatures {
   private final Map<Integer, List<String>> unknownOptions = new HashMap<>();
 
   private long skippedKeys;
-  private boolean needsPontoon;
+  private boolean isTargetSpecific;
 
   FollowerFeatures(FollowerProfile profile) {
     this.profile = profile;
@@ -88,16 +93,34 @@ final class FollowerFeatures {
     return skippedKeys;
   }
 
-  /** Whether a value was admitted for Pontoon that not every Redis can load. */
-  boolean needsPontoon() {
-    return needsPontoon;
+  /** Whether a command, value or library was written that not every Redis and Valkey accepts. */
+  boolean isTargetSpecific() {
+    return isTargetSpecific;
+  }
+
+  void wrote(boolean isSpecific) {
+    isTargetSpecific |= isSpecific;
+  }
+
+  /** Whether a call may be forwarded. If so, it counts as written. */
+  boolean admits(CommandSpec row, Args args) {
+    boolean isKnown = knows(row, args);
+    wrote(isKnown && !OLDEST.knows(row, args));
+    return isKnown;
+  }
+
+  /** Whether a command without newer options may be sent. If so, it counts as written. */
+  boolean admits(CommandSpec row) {
+    boolean isKnown = knows(row);
+    wrote(isKnown && !OLDEST.knows(row));
+    return isKnown;
   }
 
   /**
    * Whether the followers know a call. A value that is spelled like an unknown option counts as
    * one.
    */
-  boolean knows(CommandSpec row, Args args) {
+  private boolean knows(CommandSpec row, Args args) {
     List<String> unknown = unknownOptions.get(row.id());
     if (unknown == null) {
       return false;
@@ -113,7 +136,7 @@ final class FollowerFeatures {
   }
 
   /** Whether the followers know a command, at least without its newer options. */
-  boolean knows(CommandSpec row) {
+  private boolean knows(CommandSpec row) {
     // Valkey 9 has this command with Redis's syntax, and sets no field's deadline without it.
     return unknownOptions.containsKey(row.id())
         || (row.name().equals("hpexpireat") && profile.server().hasFieldExpiry());
@@ -135,14 +158,6 @@ final class FollowerFeatures {
 
   boolean hasTypeOf(Keyspace keyspace, long entry) {
     return remedy(keyspace, entry) == null;
-  }
-
-  private static boolean isInEveryRedis(Keyspace keyspace, long entry) {
-    return switch (keyspace.type(entry)) {
-      case STRING, LIST, SET, SORTED_SET, STREAM, PAGE, LAZY_FREE -> true;
-      case HASH -> !keyspace.hashes().hasExpiry(entry);
-      default -> false;
-    };
   }
 
   /** What the followers need to hold a value, or null if they have it. */
@@ -174,15 +189,14 @@ final class FollowerFeatures {
     int from = Math.min(CatalogKey.HEADER, catalog.length);
     List<byte[]> sources =
         FunctionPayload.sources(catalog, from, catalog.length - from, Integer.MAX_VALUE);
-    if (!profile.isPontoon() && !profile.server().isValkey()) {
-      for (byte[] source : sources) {
-        Script library = Script.library(source);
-        if (library.needsServer()) {
-          throw new UncheckedIOException(
-              new IOException(
-                  "the function library %s uses Valkey's global 'server', which %s lacks; write 'redis' instead, and load it with FUNCTION LOAD REPLACE"
-                      .formatted(library.libraryName(), profile.server())));
-        }
+    for (byte[] source : sources) {
+      Script library = Script.library(source);
+      wrote(library.needsServer());
+      if (library.needsServer() && !profile.isPontoon() && !profile.server().isValkey()) {
+        throw new UncheckedIOException(
+            ArchiveException.refused(
+                "the function library %s uses Valkey's global 'server', which %s lacks; write 'redis' instead, and load it with FUNCTION LOAD REPLACE"
+                    .formatted(library.libraryName(), profile.server())));
       }
     }
     return sources;
@@ -196,7 +210,7 @@ final class FollowerFeatures {
   boolean admits(Keyspace keyspace, long entry) {
     String remedy = remedy(keyspace, entry);
     if (remedy == null) {
-      needsPontoon = needsPontoon || (profile.isPontoon() && !isInEveryRedis(keyspace, entry));
+
       return true;
     }
     if (profile.skipsUnsupported()) {
@@ -206,7 +220,7 @@ final class FollowerFeatures {
     byte[] name = ReplayedGroup.nameOf(keyspace, entry);
     Finding key = Finding.ofKey(name, "");
     throw new UncheckedIOException(
-        new IOException(
+        ArchiveException.refused(
             String.format(
                 Locale.ROOT,
                 "the key %s in database %d has the type %s, which %s lacks; %s, delete the key, or"

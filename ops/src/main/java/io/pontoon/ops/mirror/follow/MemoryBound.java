@@ -1,5 +1,6 @@
 package io.pontoon.ops.mirror.follow;
 
+import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Manifest;
 import java.io.IOException;
 import java.util.List;
@@ -28,7 +29,7 @@ record MemoryBound(long bytes) {
   }
 
   private IOException exceeded(String what, long needed) {
-    return new IOException(
+    return ArchiveException.refused(
         String.format(
             Locale.ROOT,
             "%s %,d bytes of memory, and the mirror may use %,d; give it more memory, at least 1.3"

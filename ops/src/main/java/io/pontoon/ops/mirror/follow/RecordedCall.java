@@ -132,14 +132,14 @@ final class RecordedCall {
   void sendWords(List<byte[]> words) {
     byte[] name = words.getFirst();
     CommandSpec row = CommandTable.standard().find(name, 0, name.length);
-    isKnown &= row != null && features.knows(row);
+    isKnown &= row != null && features.admits(row);
     BatchWriter.encode(words, commands);
   }
 
   /** Sends the call itself, which must name only this key. */
   void sendUnchanged() {
     Args args = x.args;
-    isKnown &= features.knows(x.spec(), args);
+    isKnown &= features.admits(x.spec(), args);
     String title = x.spec().title();
     int space = title.indexOf(' '); // A subcommand's name is its first argument.
     commands.array(1 + args.count());

@@ -159,7 +159,7 @@ final class Commands {
   private void follow(Connection client, @Nullable String history, long offset) {
     if (client.options().seemsUnlike(server)) {
       client.warn(
-          "seems to be another server than %s, and may fail on a dump or skip batches; restart the mirror with --for and that server's version"
+          "seems to be another server than %s, and is refused once the data needs that one; restart the mirror with --for and that server's version"
               .formatted(server.equals(RdbTarget.DEFAULT) ? "Pontoon" : server));
     }
     String error = followers.add(client, history, offset);

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.Future;
+import io.pontoon.common.rdb.RdbTarget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +17,21 @@ import org.jspecify.annotations.Nullable;
 final class Followers {
   static final int COUNT_MAX = 64;
 
-  private static final String FOR_PONTOON =
-      "the mirror writes for Pontoon, and has values that this server may be unable to load;"
-          + " restart it with --for and --modules";
-
   private final EventLoop loop;
   private final MirrorStatus status;
+  private final RdbTarget server;
   private final Backlog backlog = new Backlog();
   private final List<Feed> feeds = new ArrayList<>();
   private final FullSyncs fullSyncs;
   private long endAtLastTick;
 
-  Followers(EventLoop loop, MirrorStatus status, ReplayThread replay, DumpWriter dumps) {
+  Followers(
+      EventLoop loop,
+      MirrorStatus status,
+      ReplayThread replay,
+      DumpWriter dumps,
+      RdbTarget server) {
+    this.server = server;
     this.loop = loop;
     this.status = status;
     this.fullSyncs = new FullSyncs(this, status, replay, dumps);
@@ -55,7 +59,7 @@ final class Followers {
     if (feeds.size() >= COUNT_MAX) {
       return "NOMASTERLINK the mirror has " + COUNT_MAX + " followers; start another mirror";
     } else if (isAtRisk(client.options())) {
-      return "NOMASTERLINK " + FOR_PONTOON;
+      return "NOMASTERLINK " + risk();
     } else if (!resumes && diskProblem != null) {
       return "NOMASTERLINK the mirror cannot write a dump: " + diskProblem;
     }
@@ -80,7 +84,16 @@ final class Followers {
 
   /** A replica drops its keys before it loads a dump, and skips commands that it lacks. */
   private boolean isAtRisk(SyncOptions client) {
-    return status.state.needsPontoon() && client.isReplica();
+    // From Valkey 9 on, even an empty dump has a header that other servers refuse.
+    boolean hasOwnHeader = server.isValkey() && server.hasFieldExpiry();
+    return client.isReplica()
+        && client.seemsUnlike(server)
+        && (hasOwnHeader || status.state.isTargetSpecific());
+  }
+
+  private String risk() {
+    return "the mirror writes for %s, and has values or commands that this server may lack; restart it with --for and --modules"
+        .formatted(server.equals(RdbTarget.DEFAULT) ? "Pontoon" : server);
   }
 
   /** Ends the links of replicas that may be unable to load the next dump or batch. */
@@ -90,9 +103,9 @@ final class Followers {
         continue;
       }
       if (feed.state() == Feed.State.WAIT_BGSAVE) {
-        feed.refuse("NOMASTERLINK " + FOR_PONTOON);
+        feed.refuse("NOMASTERLINK " + risk());
       } else {
-        feed.drop(FOR_PONTOON);
+        feed.drop(risk());
       }
     }
   }

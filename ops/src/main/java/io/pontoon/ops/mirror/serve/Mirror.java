@@ -123,7 +123,7 @@ public final class Mirror implements Components.Part {
     status = new MirrorStatus(metrics, clock, options.memoryLimit);
     replay = new ReplayThread(status, clock);
     DumpWriter dumps = new DumpWriter(directory, options.server);
-    followers = new Followers(loops.next(), status, replay, dumps);
+    followers = new Followers(loops.next(), status, replay, dumps, options.server);
     port =
         new Port(
             new Commands(

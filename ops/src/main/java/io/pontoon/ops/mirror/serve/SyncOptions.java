@@ -21,8 +21,8 @@ final class SyncOptions {
   boolean wantsOnlyDump;
   Content content = Content.ALL;
 
-  /** Only Valkey and the import announce a version. */
-  private boolean hasVersion;
+  /** 100 times the major version, plus the minor one. Only Valkey and the import announce one. */
+  private int release;
 
   private boolean knowsEof;
 
@@ -37,12 +37,20 @@ final class SyncOptions {
   boolean seemsUnlike(RdbTarget server) {
     return listeningPort != 0
         && server.hasFieldExpiry() // The formats of Redis and Valkey differ from this feature on.
-        && (server.equals(RdbTarget.DEFAULT) || server.isValkey() != hasVersion);
+        && (server.equals(RdbTarget.DEFAULT)
+            || (server.isValkey() ? release < server.release() : release > 0));
   }
 
   /** Whether the client has announced all that a Redis or Valkey replica does. */
   boolean isReplica() {
     return listeningPort != 0 && knowsPsync2 && knowsEof;
+  }
+
+  private static int releaseOf(String version) {
+    String[] numbers = version.split("\\.", -1);
+    return version.matches("[0-9]{1,4}\\.[0-9]{1,2}(\\..*)?")
+        ? 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1])
+        : 1;
   }
 
   /** Sets an option, and returns the error reply if it is unknown or its value is invalid. */
@@ -77,7 +85,7 @@ final class SyncOptions {
         knowsPsync2 |= word.equals("psync2");
         knowsEof |= word.equals("eof");
       }
-      case "version" -> hasVersion = true;
+      case "version" -> release = releaseOf(word);
       // A master may ignore these hints. The dump's format is chosen by --for.
       case "rdb-no-compress", "rdb-no-checksum" -> {}
       default -> {

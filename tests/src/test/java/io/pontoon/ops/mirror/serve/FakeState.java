@@ -29,7 +29,7 @@ final class FakeState implements MirrorState {
   final AtomicInteger dumps = new AtomicInteger();
   volatile boolean isReady = true;
   volatile boolean isAtCut = true;
-  volatile boolean needsPontoon;
+  volatile boolean isTargetSpecific;
   volatile Step afterDump = _ -> {};
   volatile StoreException outage;
   volatile List<List<byte[]>> definitions = List.of();
@@ -147,7 +147,7 @@ final class FakeState implements MirrorState {
 
   @Override
   public Status status() {
-    return new Status(isReady, isReady ? 1_000 : 0, keys.size(), 0, 0, needsPontoon);
+    return new Status(isReady, isReady ? 1_000 : 0, keys.size(), 0, 0, isTargetSpecific);
   }
 
   @Override

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The mirror's port, as clients of all manners see it. */
 @Tag("integration")
@@ -79,15 +81,15 @@ class MirrorPortTest {
 
   @Test
   void aReplicaGetsNoDumpWithValuesForPontoon() throws Exception {
-    start(Map.of());
-    rig.state.afterDump = _ -> rig.state.needsPontoon = true;
+    rig = new MirrorRig(directory, Map.of(), RdbTarget.DEFAULT);
+    rig.state.afterDump = _ -> rig.state.isTargetSpecific = true;
     assertBegins("-NOMASTERLINK the mirror writes for Pontoon", replica().readHead());
     rig.follower(); // Other clients of PSYNC still get the feed.
   }
 
   @Test
   void aReplicaGetsNoBatchWithValuesForPontoon() throws Exception {
-    start(Map.of());
+    rig = new MirrorRig(directory, Map.of(), RdbTarget.DEFAULT);
     RespConnection feed = rig.follower();
     RespConnection replica = replica();
     assertBegins("+FULLRESYNC", replica.readHead());
@@ -95,13 +97,37 @@ class MirrorPortTest {
     rig.state.then(
         sink -> {
           FakeState.write(sink, "SET", "a", "1");
-          rig.state.needsPontoon = true;
+          rig.state.isTargetSpecific = true;
           sink.commit();
         });
     assertBatch(feed, "a", "1");
     assertEquals(1, rig.metric(MetricName.MIRROR_DROPPED_FOLLOWERS));
     assertThrows(RuntimeException.class, replica::read);
     assertBegins("-NOMASTERLINK the mirror writes for Pontoon", replica().readHead());
+  }
+
+  /** Redis announces no version. */
+  @ParameterizedTest
+  @CsvSource({
+    "valkey-9.1, , false, -NOMASTERLINK",
+    "valkey-9.1, 8.1.3, false, -NOMASTERLINK",
+    "valkey-9.1, 9.1.0, true, +FULLRESYNC",
+    "redis-8.8, 9.1.0, false, +FULLRESYNC",
+    "redis-8.8, 9.1.0, true, -NOMASTERLINK",
+    "redis-8.8, , true, +FULLRESYNC",
+    "redis-7.0, 9.1.0, true, +FULLRESYNC"
+  })
+  void anotherServerThanTheNamedOneGetsOnlyWhatAllLoad(
+      String named, String announced, boolean isSpecific, String answer) throws Exception {
+    rig = new MirrorRig(directory, Map.of(), RdbTarget.parse(named));
+    rig.state.afterDump = _ -> rig.state.isTargetSpecific = isSpecific;
+    RespConnection replica = rig.connect();
+    replica.ask("REPLCONF", "listening-port", "6379", "capa", "eof", "capa", "psync2");
+    if (announced != null) {
+      replica.ask("REPLCONF", "version", announced);
+    }
+    replica.send("PSYNC", "?", "-1");
+    assertBegins(answer, replica.readHead().strip());
   }
 
   @Test

@@ -38,15 +38,16 @@ final class MirrorRig implements AutoCloseable {
   private boolean isStopped;
 
   MirrorRig(Path directory, Map<String, String> flags) throws IOException, StartupException {
+    this(directory, flags, RdbTarget.parse("redis-7.0"));
+  }
+
+  MirrorRig(Path directory, Map<String, String> flags, RdbTarget server)
+      throws IOException, StartupException {
     this.directory = directory;
     MirrorConfig config = MirrorConfig.read(Map.of(), flags);
     Mirror.Options options =
         new Mirror.Options(
-            config,
-            RdbTarget.parse("redis-7.0"),
-            1 << 20,
-            flags.get("requirepass"),
-            Tls.open(config.tls()).clients());
+            config, server, 1 << 20, flags.get("requirepass"), Tls.open(config.tls()).clients());
     mirror =
         new Mirror(
             options,

@@ -34,6 +34,7 @@ import io.pontoon.common.series.Rule;
 import io.pontoon.common.series.SeriesArguments;
 import io.pontoon.common.series.SeriesNames;
 import io.pontoon.node.migration.RuleStep;
+import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.Manifest;
@@ -330,10 +331,10 @@ final class FollowerTest {
     archive.write(1, "del " + one);
     archive.write(1, "hset " + one + " f v");
     cut();
-    assertFalse(mirror.status().needsPontoon());
+    assertFalse(mirror.status().isTargetSpecific());
     archive.write(1, "hexpire " + one + " 1000 fields 1 f");
     cut();
-    assertTrue(mirror.status().needsPontoon());
+    assertTrue(mirror.status().isTargetSpecific());
   }
 
   @Test
@@ -346,9 +347,11 @@ final class FollowerTest {
     poll(1);
     assertEquals("DEL " + one, text(follower.commands));
     assertEquals(1, mirror.status().skippedKeys());
-    assertThrows(
-        IOException.class,
-        () -> start(new FollowerProfile(redis, Set.of(), false), 1 << 30, 1 << 20));
+    ArchiveException refusal =
+        assertThrows(
+            ArchiveException.class,
+            () -> start(new FollowerProfile(redis, Set.of(), false), 1 << 30, 1 << 20));
+    assertFalse(ArchiveException.isDamage(refusal), "damage has another exit code");
     assertStops("the key \"" + one + "\" in database 0 has the type ReJSON-RL");
     archive.write(1, "del " + one);
     archive.store(true);

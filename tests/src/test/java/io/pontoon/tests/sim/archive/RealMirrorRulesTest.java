@@ -2,7 +2,11 @@ package io.pontoon.tests.sim.archive;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.MirrorRule;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
@@ -20,10 +24,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,8 +55,61 @@ final class RealMirrorRulesTest {
     lacking.addAll(Set.of("json", "suggestion", "array", "vector-set"));
     try (RedisServer server =
         release.equals("redis-7.0") ? new RedisServer() : RedisServer.ofRelease(release)) {
-      prove(server, release, Set.of(), lacking, Set.of("xdelex", "xackdel", "xnack"));
+      prove(server, release, Set.of(), lacking, newerSameRows(lacking));
     }
+  }
+
+  /** The rows for which the command reference says that these servers get the whole key. */
+  private static Set<String> newerSameRows(Set<String> lacking) {
+    return CommandTable.standard().rows().stream()
+        .filter(row -> row.isWrite() && row.effects().mirror() == MirrorRule.SAME)
+        .filter(row -> !lacking.contains(row.group()) && row.since().compareTo("7.3") > 0)
+        .map(CommandSpec::name)
+        .collect(Collectors.toSet());
+  }
+
+  /** A mirror without {@code --for} refuses replicas once it is specific, so only before counts. */
+  @Test
+  void withoutForTheOldestServerStaysEqualOrIsRefused() throws IOException {
+    Set<String> groups =
+        Set.of(
+            "string",
+            "bitmap",
+            "hash",
+            "list",
+            "set",
+            "sorted-set",
+            "geo",
+            "stream",
+            "hyperloglog",
+            "generic");
+    Deque<CommandSpec> rows =
+        CommandTable.standard().rows().stream()
+            .filter(row -> row.isWrite() && row.hasKeys() && !row.isInternal())
+            .filter(row -> groups.contains(row.group()))
+            .collect(Collectors.toCollection(ArrayDeque::new));
+    Set<String> refused = new TreeSet<>();
+    try (RedisServer server = new RedisServer();
+        ServerSocket master = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        RespConnection client = RespConnection.open(server.port());
+        Socket socket = accept(master, client)) {
+      Link link = new Link(server, client, socket, FollowerProfile.PONTOON);
+      while (!rows.isEmpty()) {
+        link.execute(List.of(Words.of("FLUSHALL")));
+        try (RuleProof proof = new RuleProof(FollowerProfile.PONTOON, link)) {
+          proof.runUntilRefused(rows, groups, TIMES).ifPresent(refused::add);
+        }
+      }
+    }
+    assertTrue(refused.containsAll(Set.of("xackdel", "xdelex", "xnack")), refused::toString);
+    assertFalse(refused.contains("lpush") || refused.contains("xack"), refused::toString);
+  }
+
+  private static Socket accept(ServerSocket master, RespConnection client) throws IOException {
+    master.setSoTimeout(PATIENCE_MILLIS);
+    client.ask("CONFIG", "SET", "propagation-error-behavior", "panic", "repl-timeout", "600");
+    client.ask("REPLICAOF", "127.0.0.1", Integer.toString(master.getLocalPort()));
+    return master.accept();
   }
 
   /** PONTOON_TEST_MODULES may name a directory with redisbloom.so and redistimeseries.so. */
@@ -80,10 +141,7 @@ final class RealMirrorRulesTest {
     FollowerProfile profile = new FollowerProfile(RdbTarget.parse(release), modules, false);
     try (ServerSocket master = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         RespConnection client = RespConnection.open(server.port())) {
-      master.setSoTimeout(PATIENCE_MILLIS);
-      client.ask("CONFIG", "SET", "propagation-error-behavior", "panic", "repl-timeout", "600");
-      client.ask("REPLICAOF", "127.0.0.1", Integer.toString(master.getLocalPort()));
-      try (Socket link = master.accept();
+      try (Socket link = accept(master, client);
           RuleProof proof = new RuleProof(profile, new Link(server, client, link, profile))) {
         proof.run(TIMES, lacking, whole);
       }

@@ -26,10 +26,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -68,6 +70,9 @@ final class RuleProof implements AutoCloseable {
   private final FollowerProfile profile;
   private final Replica replica;
   private final Follower mirror;
+
+  /** Whether the replica is not the server that the profile names. */
+  private boolean isStranger;
 
   /** The replica must be empty. */
   RuleProof(FollowerProfile profile, Replica replica) throws IOException {
@@ -112,6 +117,31 @@ final class RuleProof implements AutoCloseable {
         rows.stream().filter(isMissing).map(CommandSpec::name).sorted().toList(),
         "these rules were hardly used; add calls to LargeValueCalls, or make the rows WHOLE");
     assertEquals(List.of(), whole.stream().filter(forwarded::containsKey).toList());
+  }
+
+  /**
+   * Takes rows and calls each several times, until the mirror would refuse a server that it does
+   * not write for. Returns the row that has caused that. The replica gets no later batch.
+   */
+  Optional<String> runUntilRefused(Deque<CommandSpec> rows, Set<String> groups, int times)
+      throws IOException {
+    isStranger = true;
+    while (!rows.isEmpty()) {
+      CommandSpec row = rows.remove();
+      fill(groups);
+      // A row that is newer than the follower gets more tries, so that some call succeeds.
+      for (int i = 0; i < (row.since().compareTo("7.1") > 0 ? 20 * times : times); i++) {
+        round(List.of(row), groups);
+        if (isRefused()) {
+          return Optional.of(row.name());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isRefused() {
+    return isStranger && mirror.status().isTargetSpecific();
   }
 
   private static String groupOf(CommandSpec row) {
@@ -206,7 +236,9 @@ final class RuleProof implements AutoCloseable {
       hasWorked = mirror.advance(parser);
     }
     assertTrue(keys.isEmpty() || lastReset.equals(parser.reset), parser.reset);
-    replica.execute(parser.commands);
+    if (!isRefused()) {
+      replica.execute(parser.commands);
+    }
     return parser.commands.stream()
         .map(words -> words.stream().map(w -> new String(w, StandardCharsets.ISO_8859_1)).toList())
         .toList();
@@ -217,6 +249,9 @@ final class RuleProof implements AutoCloseable {
     RdbWriter to = new RdbWriter(dump::write, profile.server());
     mirror.dump(to);
     to.end();
+    if (isRefused()) {
+      return;
+    }
     Map<Key, PlainFollower.Value> own = PlainFollower.values(replica.dump(), 0);
     PlainFollower.values(new RdbInput(dump.toByteArray(), 0, dump.size(), Integer.MAX_VALUE), 0)
         .forEach(

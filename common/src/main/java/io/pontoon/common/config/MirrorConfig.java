@@ -26,7 +26,8 @@ public final class MirrorConfig {
           "data-dir",
           ValueKind.path(),
           "./mirror-data",
-          "directory for the backlog, dumps and downloads; nothing in it outlives the process");
+          "directory for the backlog, dumps and downloads, and for the record of the followed"
+              + " timeline");
   public static final Setting<Long> BACKLOG_MAX =
       Setting.of(
           "mirror.backlog-max",
@@ -41,6 +42,13 @@ public final class MirrorConfig {
           "0",
           "data size above which the mirror stops; 0: derived from the machine's or container's"
               + " memory");
+  public static final Setting<Long> TIERING_DATA_MAX =
+      Setting.of(
+          NodeConfig.TIERING_DATA_MAX.name(),
+          NodeConfig.TIERING_DATA_MAX.kind(),
+          "0",
+          "data size above which the mirror stops, if idle values move to files in data-dir to"
+              + " stay within memory.max; 0: all data stays in memory");
   public static final Setting<String> REQUIREPASS =
       Setting.of(
           AuthConfig.REQUIREPASS.name(),
@@ -86,6 +94,7 @@ public final class MirrorConfig {
                   DATA_DIR,
                   BACKLOG_MAX,
                   MEMORY_MAX,
+                  TIERING_DATA_MAX,
                   REQUIREPASS,
                   PASSWORD_FILE,
                   METRICS_BIND,

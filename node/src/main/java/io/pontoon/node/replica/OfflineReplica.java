@@ -150,7 +150,19 @@ public final class OfflineReplica implements AutoCloseable {
 
   /** The memory that the state takes outside the heap, including unused parts. */
   public long residentBytes() {
-    return machine.usedBytes() + machine.slackBytes();
+    return machine.usedBytes() - machine.savedBytes() + machine.slackBytes();
+  }
+
+  /** The memory that the keys would take without tiering. */
+  public long dataBytes() {
+    return keyspace().memory().usedBytes();
+  }
+
+  /** Does one short step of moving idle values to files, and of collecting the files' garbage. */
+  public void sweep() {
+    if (machine.tiering() != null) {
+      machine.tiering().sweep(machine.stamp());
+    }
   }
 
   /** Frees unused memory, as a node's lane does. If {@code isUrgent}, it frees all that it can. */

@@ -53,23 +53,39 @@ public final class ScratchTier extends NodeTier {
 
   static <T, E extends Exception> T run(
       Disk disk, long memoryBytes, long reservedBytes, Work<T, E> work) throws IOException, E {
-    TierLimits limits = TierLimits.of(memoryBytes, Long.MAX_VALUE);
-    ColdDirectory files =
-        ColdDirectory.open(
-            disk,
-            Runnable::run,
-            Clock.system(),
-            Math.max(FREE_BYTES_MIN, reservedBytes),
-            limits.unsyncedMax(),
-            failure -> stop(ErrorText.of(failure).replaceFirst("; .*", "")));
+    ScratchTier tier = open(disk, memoryBytes, reservedBytes);
     try {
-      return work.run(new ScratchTier(limits, files));
+      return work.run(tier);
     } catch (IOError failed) {
       throw new IOException(
           "cannot keep values in temporary files in %s: %s; name a directory with enough free space with --temp-dir"
               .formatted(disk.describe(), Objects.requireNonNull(failed.getCause()).getMessage()),
           failed);
     }
+  }
+
+  /** A tier for a process that keeps running. Its keyspaces throw {@link IOError} on a bad disk. */
+  public static ScratchTier open(Path directory, long memoryBytes) throws IOException {
+    return open(Disk.unnamed(directory), memoryBytes, AnnouncedReserves.OF_HOST.bytesAt(directory));
+  }
+
+  private static ScratchTier open(Disk disk, long memoryBytes, long reservedBytes)
+      throws IOException {
+    TierLimits limits = TierLimits.of(memoryBytes, Long.MAX_VALUE);
+    return new ScratchTier(
+        limits,
+        ColdDirectory.open(
+            disk,
+            Runnable::run,
+            Clock.system(),
+            Math.max(FREE_BYTES_MIN, reservedBytes),
+            limits.unsyncedMax(),
+            failure -> stop(ErrorText.of(failure).replaceFirst("; .*", ""))));
+  }
+
+  /** Whether a sweep would free memory that is short, or the files' garbage. */
+  public boolean needsSweep() {
+    return files().hasSpace() && (isShort() || usage().collectableBytes() > 0);
   }
 
   /** A node refuses writes at this point. A tool cannot, and would be killed without a message. */

@@ -12,6 +12,8 @@ import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.FollowerProfile.ServerModule;
 import io.pontoon.ops.mirror.follow.Follower;
+import io.pontoon.ops.mirror.follow.MemoryBound;
+import io.pontoon.ops.mirror.follow.SourceRecord;
 import io.pontoon.ops.mirror.serve.Mirror;
 import io.pontoon.ops.objectstore.ArchiveOptions;
 import io.pontoon.ops.objectstore.ObjectStore;
@@ -47,7 +49,7 @@ import picocli.CommandLine.Spec;
     name = "mirror",
     description = {
       "Follow an archive, and feed Redis, Valkey or a standby cluster as their master.",
-      "It holds all data in memory, and runs until it is stopped."
+      "It holds all data, in memory or with tiering, and runs until it is stopped."
     },
     footer = "Variables such as PONTOON_REQUIREPASS and PONTOON_MIRROR_PORT give settings too.",
     mixinStandardHelpOptions = true,
@@ -56,7 +58,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:stopped by a signal",
-      "1:a port is in use, there is no such archive, or its data cannot be mirrored",
+      "1:a port is in use, there is no such archive, its data cannot be mirrored, or it needs"
+          + " --timeline or --allow-empty",
       "2:asked wrongly",
       "10:the archive is damaged, or the store, the key or the data directory cannot be used",
       "78:a setting is wrong"
@@ -89,8 +92,14 @@ final class MirrorCommand implements Callable<Integer> {
   @Option(
       names = "--timeline",
       paramLabel = "ID",
-      description = "The timeline, if the archive has several.")
+      description =
+          "The timeline, if the archive has several, or another one than at the last start.")
   private @Nullable String timeline;
+
+  @Option(
+      names = "--allow-empty",
+      description = "Pass on a flush that removes nearly all keys, instead of stopping.")
+  private boolean allowsEmpty;
 
   @Mixin private ArchiveOptions archive;
 
@@ -109,7 +118,8 @@ final class MirrorCommand implements Callable<Integer> {
             ProcessText.environment(), ServeCommand.given(spec, MirrorConfig.SCHEMA.settings()));
     Logging.toConsole();
     Logging.configure(config.get(LogConfig.LEVEL), Optional.empty(), config.get(LogConfig.FILE));
-    long memory = MemoryFit.ofMirror(config.get(MirrorConfig.MEMORY_MAX));
+    long dataMax = config.get(MirrorConfig.TIERING_DATA_MAX);
+    long memory = MemoryFit.ofMirror(config.get(MirrorConfig.MEMORY_MAX), dataMax > 0);
     Tls tls = Tls.open(config.tls()).watch();
     Mirror.Options options =
         new Mirror.Options(config, profile.server(), memory, password(config), tls.clients());
@@ -118,13 +128,14 @@ final class MirrorCommand implements Callable<Integer> {
       serve(
           options,
           tls,
-          (temp, progress) ->
-              new Follower(
-                  Timeline.only(Timeline.named(store, sealer, timeline)),
-                  profile,
-                  memory,
-                  temp,
-                  progress));
+          (temp, progress) -> {
+            Timeline found = Timeline.only(Timeline.named(store, sealer, timeline));
+            Path directory = config.get(MirrorConfig.DATA_DIR);
+            SourceRecord source =
+                new SourceRecord(directory, found.id(), timeline != null, allowsEmpty);
+            return new Follower(
+                found, profile, MemoryBound.of(memory, dataMax, temp), source, temp, progress);
+          });
     }
     return 0;
   }

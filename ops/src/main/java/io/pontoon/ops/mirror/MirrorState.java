@@ -48,6 +48,7 @@ public interface MirrorState extends CutReader, AutoCloseable {
    * @param ready whether the replay has reached the end of the log since it loaded a base. Before
    *     that, a dump could take a follower back in time
    * @param cutTime the time of the last cut that was sent, in ms since 1970; 0 before the first
+   * @param origin {@link Origin#UNKNOWN} unless it is ready
    * @param memoryBytes the memory that the keys use outside the heap
    * @param skippedKeys how often a key was left out because the followers lack its type
    * @param isTargetSpecific whether anything was written that not every Redis and Valkey accepts
@@ -55,6 +56,7 @@ public interface MirrorState extends CutReader, AutoCloseable {
   record Status(
       boolean ready,
       long cutTime,
+      Origin origin,
       long keys,
       long memoryBytes,
       long skippedKeys,

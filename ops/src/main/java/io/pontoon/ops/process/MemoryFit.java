@@ -69,8 +69,9 @@ public final class MemoryFit {
   }
 
   /** The memory limit of a mirror: {@code given}, or for 0 what a node would have. */
-  public static long ofMirror(long given) throws StartupException {
-    return ofMirror(given, ProcessMemory.machineBytes(), Runtime.getRuntime().maxMemory());
+  public static long ofMirror(long given, boolean isTiered) throws StartupException {
+    long limit = ofMirror(given, ProcessMemory.machineBytes(), Runtime.getRuntime().maxMemory());
+    return isTiered && given == 0 ? limit / 2 : limit;
   }
 
   static long ofMirror(long given, long memory, long heap) throws StartupException {

@@ -1,11 +1,13 @@
 package io.pontoon.node.command.series;
 
+import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.series.Rule;
 import io.pontoon.common.series.SeriesNames;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,6 +42,25 @@ public final class RuleCommands {
       }
     }
     return commands;
+  }
+
+  /**
+   * The command that fills the open buckets of a series' new rules, which begin empty. It repeats
+   * the newest sample, so the buckets are computed again and no sample changes.
+   */
+  public static Optional<List<String>> reopening(Keyspace keyspace, long entry) {
+    String name = SeriesNames.withoutDatabase(new SeriesCell(keyspace, entry).key());
+    return Optional.ofNullable(new StoredSeries(keyspace, entry).last())
+        .filter(last -> !Double.isInfinite(last.value()))
+        .map(
+            last ->
+                List.of(
+                    "TS.ADD",
+                    name,
+                    Long.toString(last.time()),
+                    DoubleText.of(last.value()),
+                    "ON_DUPLICATE",
+                    "FIRST"));
   }
 
   /** Whether an entry is a series that names this key as its source. */

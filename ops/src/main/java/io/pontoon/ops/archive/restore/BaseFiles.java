@@ -41,8 +41,9 @@ public final class BaseFiles {
   }
 
   /** Uses a directory of {@code scratch}, after deleting what an earlier use has left there. */
-  public static BaseFiles in(Disk scratch, Timeline timeline, Base base) throws IOException {
-    return new BaseFiles(timeline, base, Spool.emptied(scratch, "base"), null);
+  public static BaseFiles in(Disk scratch, Timeline timeline, Base base, @Nullable ColdTier tier)
+      throws IOException {
+    return new BaseFiles(timeline, base, Spool.emptied(scratch, "base"), tier);
   }
 
   /** A cluster map from before the base. */

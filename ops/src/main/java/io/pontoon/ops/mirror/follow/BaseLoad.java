@@ -83,7 +83,7 @@ final class BaseLoad implements AutoCloseable {
   /** Loads the next snapshot. At the end, returns the log object after which the replay begins. */
   @Nullable LogObject step() throws IOException {
     Base base = cluster.base();
-    memory.checkBase(cluster.residentBytes(), List.copyOf(left));
+    memory.checkBase(cluster.residentBytes(), cluster.dataBytes(), List.copyOf(left));
     if (left.isEmpty()) {
       close();
       LogObject anchor =

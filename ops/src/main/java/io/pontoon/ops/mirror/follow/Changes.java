@@ -52,6 +52,7 @@ final class Changes {
   private Map<ByteBuffer, Change> keys = new LinkedHashMap<>();
   private long bytes;
   private boolean keepsCommands = true;
+  private boolean hasFlush;
   private @Nullable String loss;
 
   Changes(Budget budget) {
@@ -66,6 +67,15 @@ final class Changes {
   /** Why no commands can describe the changes, or null if they can. */
   @Nullable String loss() {
     return loss;
+  }
+
+  void noteFlush() {
+    hasFlush = true;
+  }
+
+  /** Whether keys may have gone in bulk: by a flush, or with changes that were lost. */
+  boolean mayHaveFlush() {
+    return hasFlush || loss != null;
   }
 
   /** Whether commands for this key could still be of use. */
@@ -161,6 +171,7 @@ final class Changes {
     if (loss != null) {
       earlier.lose(loss);
     }
+    earlier.hasFlush |= hasFlush;
     Collection<Change> moved = keys.values();
     clear();
     for (Change change : moved) {
@@ -177,5 +188,6 @@ final class Changes {
     charge(-bytes);
     keepsCommands = true;
     loss = null;
+    hasFlush = false;
   }
 }

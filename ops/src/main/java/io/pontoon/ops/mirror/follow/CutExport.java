@@ -125,7 +125,7 @@ final class CutExport {
   }
 
   /** The commands expect database 0 to be selected, and leave it selected. */
-  List<List<byte[]>> definitions() {
+  List<List<byte[]>> definitions(SentDefinitions dumped) {
     List<List<String>> commands = new ArrayList<>();
     if (features.has(FollowerProfile.ServerModule.TIMESERIES)) {
       Map<Integer, List<List<String>>> rules = rulesByDatabase();
@@ -140,16 +140,23 @@ final class CutExport {
         commands.add(List.of("SELECT", "0"));
       }
     }
-    byte[] catalog = cluster.owner(SearchKey.name()).string(SearchKey.name());
-    if (features.has(FollowerProfile.ServerModule.SEARCH) && catalog.length > 0) {
-      IndexWriter.commands(SearchCatalog.decode(catalog), features.profile().isPontoon())
-          .forEach(command -> commands.add(withScan(command)));
+    List<List<String>> search = searchDefinitions();
+    if (features.profile().isPontoon()) { // Other servers get no definitions from a dump.
+      commands.addAll(dumped.removals(search));
     }
+    search.forEach(command -> commands.add(withScan(command)));
     return commands.stream()
         .map(
             words ->
                 words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
         .toList();
+  }
+
+  List<List<String>> searchDefinitions() {
+    byte[] catalog = cluster.owner(SearchKey.name()).string(SearchKey.name());
+    return features.has(FollowerProfile.ServerModule.SEARCH) && catalog.length > 0
+        ? IndexWriter.commands(SearchCatalog.decode(catalog), features.profile().isPontoon())
+        : List.of();
   }
 
   /** Lets Redis apply synonyms to the documents that it has indexed since FT.CREATE. */
@@ -176,11 +183,15 @@ final class CutExport {
           Keyspace keyspace = group.keyspace();
           if (keyspace.type(entry) == ValueType.TIME_SERIES) {
             byte[] source = ReplayedGroup.nameOf(keyspace, entry);
-            for (List<String> rule :
-                RuleCommands.of(keyspace, entry, name -> hasSource(name, source))) {
-              rules
-                  .computeIfAbsent(keyspace.databases().of(entry), _ -> new ArrayList<>())
-                  .add(rule);
+            List<List<String>> own =
+                RuleCommands.of(keyspace, entry, name -> hasSource(name, source));
+            if (!own.isEmpty()) {
+              List<List<String>> all =
+                  rules.computeIfAbsent(keyspace.databases().of(entry), _ -> new ArrayList<>());
+              all.addAll(own);
+              if (features.profile().isPontoon()) { // This was not tested against Redis's module.
+                RuleCommands.reopening(keyspace, entry).ifPresent(all::add);
+              }
             }
           }
         });

@@ -18,7 +18,9 @@ import io.pontoon.ops.disk.ScratchDisk;
 import io.pontoon.ops.mirror.BatchSink;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.MirrorState;
+import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.objectstore.StoreException;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -53,6 +55,8 @@ public final class Follower implements MirrorState {
   private final Timeline timeline;
   private final FollowerFeatures features;
   private final MemoryBound memory;
+  private final CutCheck check;
+  private final SentDefinitions dumped = new SentDefinitions();
   private final long heapShare;
   private final Scratch scratch;
   private final Consumer<String> progress;
@@ -77,6 +81,16 @@ public final class Follower implements MirrorState {
   /** The object whose successor has caused the last reload, so that it causes no second one. */
   private long reloadedAfter = -1;
 
+  /** Decides whether the followers may get a cut. */
+  public interface CutCheck {
+    /**
+     * Throws to stop the mirror.
+     *
+     * @param followsFlush whether a flush or a reload lies between the last cut and this one
+     */
+    void beforeCut(long keys, boolean followsFlush) throws IOException;
+  }
+
   /** Opens the disk for downloads, which the follower closes. */
   public interface Scratch {
     Disk open() throws IOException;
@@ -85,20 +99,21 @@ public final class Follower implements MirrorState {
   /**
    * Creates a state that has loaded nothing.
    *
-   * @param memoryLimitBytes the memory that the keys may use
    * @param tempDir needs room for the snapshot of one group
    * @param progress receives lines for the operator, on the replay thread
    */
   public Follower(
       Timeline timeline,
       FollowerProfile profile,
-      long memoryLimitBytes,
+      MemoryBound memory,
+      CutCheck check,
       Path tempDir,
       Consumer<String> progress) {
     this(
         timeline,
         profile,
-        memoryLimitBytes,
+        memory,
+        check,
         Runtime.getRuntime().maxMemory() / 8,
         () -> ScratchDisk.lock(tempDir.resolve("replay")),
         progress);
@@ -112,9 +127,28 @@ public final class Follower implements MirrorState {
       long heapShare,
       Scratch scratch,
       Consumer<String> progress) {
+    this(
+        timeline,
+        profile,
+        new MemoryBound(memoryLimitBytes, 0, null),
+        (_, _) -> {},
+        heapShare,
+        scratch,
+        progress);
+  }
+
+  private Follower(
+      Timeline timeline,
+      FollowerProfile profile,
+      MemoryBound memory,
+      CutCheck check,
+      long heapShare,
+      Scratch scratch,
+      Consumer<String> progress) {
     this.timeline = timeline;
     this.features = new FollowerFeatures(profile);
-    this.memory = new MemoryBound(memoryLimitBytes);
+    this.memory = memory;
+    this.check = check;
     this.heapShare = heapShare;
     this.scratch = scratch;
     this.progress = progress;
@@ -129,6 +163,12 @@ public final class Follower implements MirrorState {
               : feed != null ? follow(feed, sink) : awaitBase(_ -> true, sink);
       idlePolls = hasWorked ? 0 : idlePolls + 1;
       return hasWorked;
+    } catch (IOError failed) {
+      throw new IOException(
+          "cannot keep cold values in data-dir: "
+              + Objects.requireNonNull(failed.getCause()).getMessage()
+              + "; enlarge its disk",
+          failed);
     } catch (StoreException failed) {
       if (failed.kind() == StoreException.Kind.MISSING) { // Repeating the call would not help.
         throw new IOException(failed.getMessage(), failed);
@@ -179,7 +219,7 @@ public final class Follower implements MirrorState {
       disk = scratch.open();
     }
     Base base = fallbacks.remove();
-    BaseFiles files = BaseFiles.in(disk, timeline, base);
+    BaseFiles files = BaseFiles.in(disk, timeline, base, memory.tier());
     cluster = new ReplayedCluster(base, files, features, memory, heapShare);
     load = new BaseLoad(timeline, files, cluster, memory, progress);
   }
@@ -310,6 +350,7 @@ public final class Follower implements MirrorState {
     String loss =
         state.read(
             () -> {
+              check.beforeCut(state.keys(), state.batch().mayHaveFlush());
               if (!isReady) {
                 new CutExport(state, features).checkTypes();
               }
@@ -353,7 +394,12 @@ public final class Follower implements MirrorState {
 
   @Override
   public long dump(RdbWriter to) throws IOException {
-    return export(keys -> keys.dump(to));
+    to.about(Origin.FIELD, origin().text());
+    return export(
+        keys -> {
+          dumped.add(keys.searchDefinitions());
+          return keys.dump(to);
+        });
   }
 
   @Override
@@ -383,7 +429,7 @@ public final class Follower implements MirrorState {
   @Override
   public List<List<byte[]>> definitions() {
     try {
-      return export(CutExport::definitions);
+      return export(keys -> keys.definitions(dumped));
     } catch (IOException impossible) { // Definitions involve no I/O and no check of types.
       throw new UncheckedIOException(impossible);
     }
@@ -408,10 +454,17 @@ public final class Follower implements MirrorState {
     return new Status(
         isReady,
         sent.time(),
+        origin(),
         cluster == null ? 0 : cluster.keys(),
         cluster == null ? 0 : cluster.residentBytes(),
         features.skippedKeys(),
         features.isTargetSpecific());
+  }
+
+  private Origin origin() {
+    return isReady
+        ? new Origin(cluster().id(), timeline.id(), sent.time(), cluster().dataBytes())
+        : Origin.UNKNOWN;
   }
 
   private void unload() {

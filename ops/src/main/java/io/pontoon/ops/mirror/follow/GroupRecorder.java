@@ -201,6 +201,7 @@ final class GroupRecorder implements CallRecorder {
     if (!x.spec().name().equals("flushdb") || flushed > FLUSHED_KEYS_MAX) {
       target().lose("the cluster has executed " + x.spec().title());
     } else if (flushed > 0) {
+      target().noteFlush();
       uncounted(() -> addDatabase(x.database()));
     }
   }

@@ -36,6 +36,11 @@ final class ReplayedCluster implements AutoCloseable {
   /** In a cluster with more keys, a transaction that may flush them is not rehearsed. */
   private static final long REHEARSED_FLUSH_KEYS_MAX = 100_000;
 
+  /** The steps of the sweep at one cut, which take about 50 ms, and when memory is full. */
+  private static final int SWEEP_STEPS = 256;
+
+  private static final int URGENT_SWEEP_STEPS = 16 * SWEEP_STEPS;
+
   /** Work on the keys of a cut. */
   interface Reading<T> {
     T run() throws IOException;
@@ -77,6 +82,11 @@ final class ReplayedCluster implements AutoCloseable {
     return base;
   }
 
+  /** The archived cluster's ID, as CLUSTER INFO shows it. */
+  String id() {
+    return Long.toHexString(files.map().clusterId());
+  }
+
   /** The changes since the last batch. */
   Changes batch() {
     return batch;
@@ -97,6 +107,10 @@ final class ReplayedCluster implements AutoCloseable {
 
   long residentBytes() {
     return residentBytes;
+  }
+
+  long dataBytes() {
+    return groups.values().stream().mapToLong(group -> group.replica().dataBytes()).sum();
   }
 
   long keys() {
@@ -174,6 +188,7 @@ final class ReplayedCluster implements AutoCloseable {
     }
     cut = next;
     tidy(false);
+    memory.checkData(0, dataBytes());
   }
 
   private void apply(int id, long last) throws IOException {
@@ -194,7 +209,7 @@ final class ReplayedCluster implements AutoCloseable {
       residentBytes += group.replica().residentBytes() - before;
       if (residentBytes > memory.bytes()) {
         tidy(true);
-        memory.checkData(residentBytes);
+        memory.checkData(residentBytes, dataBytes());
       }
     }
   }
@@ -214,6 +229,10 @@ final class ReplayedCluster implements AutoCloseable {
   }
 
   void tidy(boolean isUrgent) {
+    int steps = isUrgent ? URGENT_SWEEP_STEPS : SWEEP_STEPS;
+    for (; steps > 0 && memory.needsSweep(); steps -= Math.max(1, groups.size())) {
+      groups.values().forEach(group -> group.replica().sweep());
+    }
     residentBytes = 0;
     for (ReplayedGroup group : groups.values()) {
       group.replica().tidy(isUrgent);

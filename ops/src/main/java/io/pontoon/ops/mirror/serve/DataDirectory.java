@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mirror's locked directory. No file outlives the process, because a new mirror begins a new
- * history. Files with other names are never touched. Thread-safe.
+ * The mirror's locked directory. No backlog or dump outlives the process, because a new mirror
+ * begins a new history. Files with other names are never touched. Thread-safe.
  */
 @NullMarked
 final class DataDirectory implements AutoCloseable {

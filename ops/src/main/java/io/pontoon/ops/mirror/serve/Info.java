@@ -8,6 +8,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.mirror.MirrorState;
+import io.pontoon.ops.mirror.Origin;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -107,6 +108,8 @@ final class Info {
         "master_replid2:" + "0".repeat(backlog.id().length()),
         "master_repl_offset:" + backlog.end(),
         "second_repl_offset:-1",
+        // A cut is published after its batch, so the offset contains at least this one.
+        Origin.FIELD + ":" + status.state.origin().text(),
         "repl_backlog_active:1",
         "repl_backlog_first_byte_offset:" + (backlog.start() + 1),
         "repl_backlog_histlen:" + (backlog.end() - backlog.start()));
@@ -125,6 +128,7 @@ final class Info {
                 "mirror_keys:" + state.keys(),
                 "mirror_skipped_keys:" + state.skippedKeys(),
                 "mirror_batches:" + status.batches.getCount(),
+                "mirror_idle_polls:" + status.idlePolls.get(),
                 "mirror_resets:" + status.resets.getCount(),
                 "mirror_store_errors:" + status.storeErrors.getCount()));
     status

@@ -5,7 +5,9 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.ops.mirror.MirrorState;
+import io.pontoon.ops.mirror.Origin;
 import java.util.OptionalDouble;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +27,15 @@ final class MirrorStatus {
   final Counter storeErrors;
   final long memoryLimit;
 
-  volatile MirrorState.Status state = new MirrorState.Status(false, 0, 0, 0, 0, false);
+  volatile MirrorState.Status state =
+      new MirrorState.Status(false, 0, Origin.UNKNOWN, 0, 0, 0, false);
   volatile @Nullable String storeProblem;
   volatile @Nullable String diskProblem;
   volatile boolean isStopping;
+
+  /** The polls of the store that have brought nothing new. */
+  final AtomicLong idlePolls = new AtomicLong();
+
   volatile long backlogBytes;
   volatile int followers;
   volatile long followerLagBytes;

@@ -156,6 +156,7 @@ final class ReplayThread {
       if (hasAdvanced) {
         schedule.advanced(now(), status.state.cutTime());
       } else {
+        status.idlePolls.incrementAndGet();
         nextPoll = now() + schedule.afterNothing(now());
       }
       if (status.storeProblem != null) {

@@ -6,6 +6,7 @@ import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.mirror.BatchSink;
 import io.pontoon.ops.mirror.MirrorState;
+import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.objectstore.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -147,7 +148,8 @@ final class FakeState implements MirrorState {
 
   @Override
   public Status status() {
-    return new Status(isReady, isReady ? 1_000 : 0, keys.size(), 0, 0, isTargetSpecific);
+    return new Status(
+        isReady, isReady ? 1_000 : 0, Origin.UNKNOWN, keys.size(), 0, 0, isTargetSpecific);
   }
 
   @Override

@@ -43,6 +43,8 @@ import io.pontoon.ops.archive.restore.Replay;
 import io.pontoon.ops.archive.restore.Restore;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.follow.Follower;
+import io.pontoon.ops.mirror.follow.MemoryBound;
+import io.pontoon.ops.mirror.follow.SourceRecord;
 import io.pontoon.ops.objectstore.MasterKeys;
 import io.pontoon.ops.objectstore.Sealer;
 import io.pontoon.ops.objectstore.StoreException;
@@ -51,6 +53,7 @@ import io.pontoon.tests.together.StringsOfDump;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -64,6 +67,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a mirror sends for each kind of cut, and how it meets each fault of its archive. */
 @Tag("integration")
@@ -461,6 +468,71 @@ final class FollowerTest {
     archive.store(true);
     poll(1);
     assertEquals("", text(mirror.definitions()));
+  }
+
+  private void startChecked(Path directory, long memory, long dataMax, boolean allowsEmpty)
+      throws IOException {
+    mirror.close();
+    follower.reset("restart");
+    SourceRecord source = new SourceRecord(directory, archive.timeline.id(), false, allowsEmpty);
+    mirror =
+        new Follower(
+            archive.timeline,
+            FollowerProfile.PONTOON,
+            MemoryBound.of(memory, dataMax, directory),
+            source,
+            directory,
+            progress::add);
+    poll(1);
+    follower.load(mirror);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flushall", "flushdb"})
+  void aFlushNeedsAFlagAlsoAfterARestartAndNewWrites(String flush, @TempDir Path directory)
+      throws IOException {
+    startChecked(directory, 1 << 30, 0, false);
+    archive.write(1, flush);
+    archive.write(2, flush);
+    archive.store(true);
+    assertHas("--allow-empty", () -> poll(1));
+    assertEquals(":1", follower.execute(Words.of("EXISTS", one)));
+    archive.write(1, "set " + one + " new");
+    archive.store(true);
+    assertHas("--allow-empty", () -> startChecked(directory, 1 << 30, 0, false));
+    startChecked(directory, 1 << 30, 0, true);
+    startChecked(directory, 1 << 30, 0, false);
+    archive.write(1, "del " + one);
+    assertEquals("DEL " + one, cut(), "a queue may drain");
+  }
+
+  private static void assertHas(String text, Executable refused) {
+    String message = assertThrows(ArchiveException.class, refused).getMessage();
+    assertTrue(message.contains(text), message);
+  }
+
+  @Test
+  void anotherTimelineMustBeNamed(@TempDir Path directory) throws IOException {
+    startChecked(directory, 1 << 30, 0, false);
+    String other = "1".repeat(16);
+    assertHas("add --timeline " + other, () -> new SourceRecord(directory, other, false, false));
+    new SourceRecord(directory, other, true, false).beforeCut(2, true);
+    new SourceRecord(directory, other, false, false).beforeCut(2, true);
+  }
+
+  @Test
+  void withTieringTheDataMayExceedTheMemory(@TempDir Path directory) throws IOException {
+    long memory = 4 << 20;
+    startChecked(directory, memory, 6 * memory, false);
+    for (int round = 0; round < 4; round++) {
+      for (int i = 0; i < 2_000; i++) {
+        archive.write(1, "set {" + one + "}" + (round * 1_900 + i) + " " + LARGE + round);
+      }
+      cut();
+      assertTrue(mirror.status().memoryBytes() <= 1.15 * memory, () -> mirror.status().toString());
+    }
+    assertTrue(mirror.status().origin().dataBytes() > 3 * memory);
+    assertHas("tiering.data-max is", () -> startChecked(directory, memory, 2 * memory, false));
   }
 
   @Test

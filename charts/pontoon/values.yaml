@@ -199,7 +199,8 @@ mirror:
   for: "" # the followers' version, such as redis-8.8 or valkey-9.1; empty: Pontoon
   modules: [] # their modules: json, bloom, timeseries, search
   skipUnsupported: false
-  timeline: "" # needed if the archive has several
+  allowEmpty: false # true: a flush of the cluster empties the followers, instead of stopping the mirror
+  timeline: "" # needed if the archive has several, or another one than before
   archive: {} # values that replace those of archive, for another cluster's: {url: …, config: …, credentialsSecret: …, keySecret: …}
   standalone: false # true: the release has no nodes or routers
   resources: {} # empty: nodes.resources. The mirror holds all data of the cluster
@@ -209,7 +210,8 @@ mirror:
   tolerations: []
   extraEnv: [] # further settings, such as PONTOON_MIRROR_BACKLOG_MAX
   # Replaces this release's keys with the mirror's, and keeps them current. The Secret has the user's password under the key "password".
-  standby: {enabled: false, user: standby, passwordSecret: "", resources: {}}
+  # readOnly and acceptSource give the import's flags --read-only and --accept-source.
+  standby: {enabled: false, user: standby, passwordSecret: "", readOnly: false, acceptSource: "", resources: {}}
 
 # A Job that restores into an empty cluster, if file, timeline, at or beforeFlush is set. It inherits the pod options of backup or archive.
 restore:

@@ -48,6 +48,7 @@ readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 2, timeoutS
 {{- $args = empty $value | ternary $args (concat $args (list $flag $value)) }}
 {{- end }}
 {{- $args = empty $o.skipUnsupported | ternary $args (append $args "--skip-unsupported") }}
+{{- $args = empty $o.allowEmpty | ternary $args (append $args "--allow-empty") }}
 {{- $security := include "pontoon.security" . | fromJson }}
 {{- $password := include "pontoon.passwordVolume" (dict "name" "mirror" "secret" $o.passwordSecret) | fromJson }}
 {{- $archive := include "pontoon.mirrorArchive" $ | fromJson }}
@@ -73,6 +74,9 @@ readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 2, timeoutS
 {{- $service := include "pontoon.fullname" $ }}
 {{- $args := list "import" "--from" (printf "%s-mirror:6390" $service) "--server" (include "pontoon.address" $) "--user" ($o.user | default "standby") }}
 {{- $args = concat $args (list "--password-file=/etc/pontoon/standby/password" "--flush" "--skip-compare" "--temp-dir" "/data") }}
+{{- $args = empty $o.readOnly | ternary $args (append $args "--read-only") }}
+{{- $args = empty $o.acceptSource | ternary $args (append $args (printf "--accept-source=%s" $o.acceptSource)) }}
+{{- $args = empty $.Values.mirror.allowEmpty | ternary $args (append $args "--allow-empty") }}
 {{- /* The mirror has the routers' certificate. The import must not get the tools' login, which would outlast a promotion. */}}
 {{- $withoutLogin := dict "Values" $.Values "Chart" $.Chart "Release" $.Release "withoutLogin" true }}
 {{- $access := include "pontoon.access" $withoutLogin | fromJson }}

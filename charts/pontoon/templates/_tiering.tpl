@@ -29,6 +29,6 @@ WARNING: The nodes' memory limit is small for tiering.data-max, so keys may fill
 {{- $mirror := $.Values.mirror | default dict }}
 {{- if and $mirror.enabled (not $mirror.resources) }}
 
-WARNING: The mirror keeps all data in memory, but has the resources of one tiered node. Set mirror.resources.
+WARNING: The mirror keeps all data in memory, but has the resources of one tiered node. Set mirror.resources, and perhaps PONTOON_TIERING_DATA_MAX in mirror.extraEnv.
 {{- end }}
 {{- end }}

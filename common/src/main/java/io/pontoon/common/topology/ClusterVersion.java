@@ -294,6 +294,9 @@ public final class ClusterVersion {
   /** From here on a planned part that only holds its keys can return the replies of its trial. */
   public static final int LOCKED_TRIALS = 11;
 
+  /** From here on the settings may hold the cluster's role as a standby. */
+  public static final int STANDBY = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

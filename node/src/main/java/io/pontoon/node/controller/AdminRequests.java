@@ -4,6 +4,7 @@ import io.pontoon.common.acl.UserChange;
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.option.ConfigOption;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.membership.UpgradeStatus;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
@@ -243,6 +244,10 @@ final class AdminRequests {
       if (pairs.get(i).startsWith(ClusterSettings.START_PREFIX)
           && map.effectiveVersion() >= ClusterVersion.START_OPTIONS) {
         values.put(pairs.get(i), pairs.get(i + 1));
+        continue;
+      }
+      if (pairs.get(i).equals(Standby.SETTING) && map.version() >= ClusterVersion.STANDBY) {
+        values.put(Standby.SETTING, Standby.parse(pairs.get(i + 1)).text());
         continue;
       }
       ConfigOption option = ConfigOption.find(pairs.get(i));

@@ -70,6 +70,7 @@ public final class CommandTree implements Runnable {
     COMMANDS.put("archive", ArchiveCommand::new);
     COMMANDS.put("restore", RestoreCommand::new);
     COMMANDS.put("mirror", MirrorCommand::new);
+    COMMANDS.put("promote", PromoteCommand::new);
     COMMANDS.put("recover", RecoverCommand::new);
     COMMANDS.put("migrate", MigrateCommand::new);
     COMMANDS.put("upgrade", UpgradeCommand::new);

@@ -2,8 +2,6 @@ package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.rdb.RdbException;
-import io.pontoon.common.tls.TlsClient;
-import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
@@ -54,7 +52,6 @@ import picocli.CommandLine.Spec;
       "2:invalid arguments"
     })
 final class ImportCommand implements Callable<Integer> {
-  private static final String FROM_PASSWORD = "REDISCLI_AUTH";
 
   @Spec private CommandSpec spec;
 
@@ -73,12 +70,6 @@ final class ImportCommand implements Callable<Integer> {
   private String from;
 
   @Option(
-      names = "--from-user",
-      paramLabel = "NAME",
-      description = "Username for the source (default: its default user).")
-  private String fromUser;
-
-  @Option(
       names = "--from-master",
       paramLabel = "NAME",
       description =
@@ -88,29 +79,7 @@ final class ImportCommand implements Callable<Integer> {
               + ".")
   private String fromMaster;
 
-  @Option(names = "--from-tls", description = "Use TLS for the source.")
-  private boolean fromTls;
-
-  @Option(
-      names = "--from-cacert",
-      paramLabel = "FILE",
-      description = "CA certificates that verify the source.")
-  private Path fromAuthorities;
-
-  @Option(
-      names = "--from-cert",
-      paramLabel = "FILE",
-      description = "Client certificate for the source.")
-  private Path fromCertificate;
-
-  @Option(names = "--from-key", paramLabel = "FILE", description = "Private key of --from-cert.")
-  private Path fromKey;
-
-  @Option(
-      names = "--from-sni",
-      paramLabel = "NAME",
-      description = "Name to expect in the source's certificate.")
-  private String fromName;
+  @Mixin private SourceAccessOptions fromAccess;
 
   @Option(
       names = {"--server", "--to"},
@@ -126,6 +95,24 @@ final class ImportCommand implements Callable<Integer> {
       names = "--flush",
       description = "Delete ALL of Pontoon's keys before the first is written.")
   private boolean flushes;
+
+  @Option(
+      names = "--read-only",
+      description = "With a mirror and --flush: refuse other writers until 'pontoon promote'.")
+  private boolean isReadOnly;
+
+  @Option(
+      names = "--accept-source",
+      paramLabel = "TOKEN",
+      description =
+          "With a mirror: replace the keys of a cluster that is promoted, or follows another"
+              + " source. The refusal prints the token, which works once.")
+  private String acceptedSource = "";
+
+  @Option(
+      names = "--allow-empty",
+      description = "With a mirror: load a dump that lacks nearly all of Pontoon's keys.")
+  private boolean allowsEmpty;
 
   @Option(
       names = "--merge",
@@ -205,6 +192,8 @@ final class ImportCommand implements Callable<Integer> {
     } else if (flushes && (merges || onlyCompares)) {
       throw new ParameterException(
           spec.commandLine(), "--flush cannot be combined with --merge or --compare-only");
+    } else if (isReadOnly && (!flushes || from == null)) {
+      throw new ParameterException(spec.commandLine(), "--read-only needs --from and --flush");
     }
     CountRange.check("--connections", connections, 1, 64);
     CountRange.check("--retry-seconds", retrySeconds, 1, 86_400);
@@ -236,6 +225,10 @@ final class ImportCommand implements Callable<Integer> {
             untilCaughtUp,
             Flag.COMPARE,
             compares,
+            Flag.READ_ONLY,
+            isReadOnly,
+            Flag.ALLOW_EMPTY,
+            allowsEmpty,
             Flag.VERIFY,
             !skipsCompare)
         .forEach(
@@ -244,7 +237,8 @@ final class ImportCommand implements Callable<Integer> {
                 flags.add(flag);
               }
             });
-    return new ImportOptions(flags, TempDirectory.choose(tempDirectory), retrySeconds * 1000L);
+    return new ImportOptions(
+        flags, TempDirectory.choose(tempDirectory), retrySeconds * 1000L, acceptedSource);
   }
 
   private PrintWriter out() {
@@ -252,15 +246,7 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private SentinelLookup source() throws StartupException {
-    ServerUrl url = AccessOptions.urlOfAllDatabases("--from", from);
-    TlsClient tls =
-        AccessOptions.tls(
-            "--from-", fromTls || url.tls(), fromAuthorities, fromCertificate, fromKey, fromName);
-    String password =
-        url.password() != null ? url.password() : ProcessText.environment().get(FROM_PASSWORD);
-    Endpoint named =
-        new Endpoint(
-            url.place(), new Access(tls, fromUser != null ? fromUser : url.user(), password));
+    Endpoint named = fromAccess.endpoint(from);
     try {
       return SentinelLookup.resolve(
           named, fromMaster, ProcessText.environment().get(SentinelLookup.PASSWORD_VARIABLE));

@@ -4,9 +4,17 @@ import io.pontoon.common.config.HostPort;
 import io.pontoon.common.ring.Database;
 import java.net.InetSocketAddress;
 
-/** A server that speaks RESP, and how to get in there. */
-public record Endpoint(HostPort place, Access access) {
+/**
+ * A server that speaks RESP, and how to get in there.
+ *
+ * @param standbyRun the run for which a tool writes to a standby; 0 for none
+ */
+public record Endpoint(HostPort place, Access access, long standbyRun) {
   private static final int CONNECT_MILLIS = 5_000;
+
+  public Endpoint(HostPort place, Access access) {
+    this(place, access, 0);
+  }
 
   /** How many keys it holds, in all databases. */
   public long keys() {

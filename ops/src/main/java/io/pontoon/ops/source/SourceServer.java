@@ -4,6 +4,7 @@ import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.mirror.Origin;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,9 @@ public final class SourceServer implements AutoCloseable {
    * The position of a server's replication stream.
    *
    * @param hasLostMaster whether it is a replica that receives nothing
+   * @param cutTime for a mirror, the time of a cut that the stream contains; otherwise 0
    */
-  public record Position(String id, long offset, boolean hasLostMaster) {}
+  public record Position(String id, long offset, boolean hasLostMaster, long cutTime) {}
 
   private final Endpoint endpoint;
   private @Nullable RespConnection connection;
@@ -157,14 +159,18 @@ public final class SourceServer implements AutoCloseable {
   public @Nullable Position position() {
     Reply reply = call("INFO", "replication");
     if (reply.isError() && reply.utf8().matches("(?s)(BUSY|LOADING) .*")) {
-      return new Position("", 0, false); // an empty ID matches no replication history
+      return new Position("", 0, false, 0); // an empty ID matches no replication history
     }
     Map<String, String> info = fields(reply);
     String id = info.get("master_replid");
     String offset = info.get("master_repl_offset");
     return id == null || offset == null
         ? null
-        : new Position(id, Long.parseLong(offset), "down".equals(info.get("master_link_status")));
+        : new Position(
+            id,
+            Long.parseLong(offset),
+            "down".equals(info.get("master_link_status")),
+            Origin.parse(info.get(Origin.FIELD)).cutTime());
   }
 
   @Override

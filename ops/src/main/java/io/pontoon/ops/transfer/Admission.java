@@ -5,6 +5,7 @@ import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -50,7 +51,7 @@ final class Admission {
    * Decides whether the import may begin. If so, it lets the shards load their snapshots and
    * returns true; otherwise it reports the reason.
    */
-  boolean decide() {
+  boolean decide(BooleanSupplier isStopped) {
     KeySet existing = new KeySet();
     existingByShard.values().forEach(existing::addAll);
     existingByShard.clear();
@@ -60,6 +61,8 @@ final class Admission {
     } else if (existing.size() > 0 && !run.options().overwrites()) {
       run.report()
           .incomplete(ImportRun.EXISTING.formatted(TransferReport.shown(existing.size()), example));
+      return false;
+    } else if (!run.beginLoad(isStopped)) {
       return false;
     }
     hasBegun = true;

@@ -43,7 +43,7 @@ final class ExpiryLease implements AutoCloseable {
    * Whether another import has paused expiry too, so that closing this lease must not end the
    * pause.
    */
-  private boolean isShared;
+  private volatile boolean isShared;
 
   /**
    * The value that Pontoon's expiry pause option had before this lease. Another import may have
@@ -94,6 +94,11 @@ final class ExpiryLease implements AutoCloseable {
     return mayOutlast;
   }
 
+  /** Leaves the pause to a newer import, so that {@link #close} does not end it. */
+  void handOver() {
+    isShared = true;
+  }
+
   void requireUnbroken() {
     if (hasLapsed()) {
       throw new TransferException(
@@ -138,7 +143,9 @@ final class ExpiryLease implements AutoCloseable {
         // Another import has written this value. A value from before this lease proves nothing,
         // because that import may have been killed. Only a value written during this lease shows
         // that another import is running.
-        isShared |= isHeld && Long.parseLong(current) > now;
+        if (isHeld && Long.parseLong(current) > now) {
+          isShared = true;
+        }
         earlier = isHeld ? earlier : Long.parseLong(current);
         lapses.addAndGet(isHeld && current.equals("0") ? 1 : 0);
       }

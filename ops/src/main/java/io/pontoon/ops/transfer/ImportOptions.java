@@ -9,9 +9,11 @@ import org.jspecify.annotations.NullMarked;
  * What the user has asked for, besides the source and the target.
  *
  * @param retryMillis how long the source or the target may stay unavailable
+ * @param acceptedSource the value of {@code --accept-source}; empty without it
  */
 @NullMarked
-public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMillis) {
+public record ImportOptions(
+    Set<Flag> flags, Path tempDirectory, long retryMillis, String acceptedSource) {
   /** The flags of {@code pontoon import} that have the same names. */
   public enum Flag {
     REPLACE,
@@ -21,12 +23,17 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
     SCAN,
     UNTIL_CAUGHT_UP,
     COMPARE,
-
+    READ_ONLY,
+    ALLOW_EMPTY,
     /** Success needs a final comparison; set unless {@code --skip-compare} is given. */
     VERIFY
   }
 
   public static final int RETRY_SECONDS = 60;
+
+  public ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMillis) {
+    this(flags, tempDirectory, retryMillis, "");
+  }
 
   /** Options with the system's temporary directory and the default retry time. */
   public static ImportOptions of(Flag... flags) {
@@ -35,13 +42,13 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
   }
 
   public ImportOptions withTempDirectory(Path directory) {
-    return new ImportOptions(flags, directory, retryMillis);
+    return new ImportOptions(flags, directory, retryMillis, acceptedSource);
   }
 
   ImportOptions with(Flag flag) {
     Set<Flag> more = EnumSet.of(flag);
     more.addAll(flags);
-    return new ImportOptions(more, tempDirectory, retryMillis);
+    return new ImportOptions(more, tempDirectory, retryMillis, acceptedSource);
   }
 
   boolean has(Flag flag) {

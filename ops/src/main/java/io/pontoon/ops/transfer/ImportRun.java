@@ -15,10 +15,16 @@ import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** The state shared by the threads of one live import. */
+/**
+ * The state shared by the threads of one live import.
+ *
+ * @param fence null unless the source is a mirror
+ */
 @NullMarked
 record ImportRun(
     Source source,
@@ -27,7 +33,8 @@ record ImportRun(
     ImportOptions options,
     TransferReport report,
     Messages messages,
-    StaleKeys stale) {
+    StaleKeys stale,
+    @Nullable StandbyFence fence) {
   private static final int RETRY_MILLIS = 1_000;
 
   static final String SAFE =
@@ -39,6 +46,11 @@ record ImportRun(
 
   boolean has(ImportOptions.Flag flag) {
     return options.has(flag);
+  }
+
+  /** Must precede the deletion of Pontoon's keys. Returns false if the import is ending first. */
+  boolean beginLoad(BooleanSupplier isEnding) {
+    return fence == null || fence.beginLoad(isEnding);
   }
 
   KeyReader sourceReader() {

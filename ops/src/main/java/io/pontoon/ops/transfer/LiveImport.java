@@ -2,6 +2,7 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.Source;
@@ -48,14 +49,17 @@ public final class LiveImport {
       describe(source);
       TargetState state = new TargetState(target.place());
       state.requireOtherThan(from);
-      Defaults defaults = source.isMirror() ? Defaults.NONE : Defaults.read(source, target.place());
+      if (source.isMirror()) {
+        feedStandby(source, target, state);
+        return;
+      } else if (options.has(ImportOptions.Flag.READ_ONLY)) {
+        throw new TransferException("--read-only needs a mirror as the source");
+      }
+      Defaults defaults = Defaults.read(source, target.place());
       defaults.describe(messages::say);
       StaleKeys stale = new StaleKeys(defaults, messages);
-      ImportRun run = new ImportRun(source, target, state, options, report, messages, stale);
-      if (source.isMirror()) {
-        new StandbyImport(run, () -> isStopped).run();
-        return;
-      } else if (!options.has(ImportOptions.Flag.SCAN)) {
+      ImportRun run = new ImportRun(source, target, state, options, report, messages, stale, null);
+      if (!options.has(ImportOptions.Flag.SCAN)) {
         state.requireRedisSemantics();
         if (!source.isCluster()) {
           try (SourceServer server = new SourceServer(from)) {
@@ -70,6 +74,18 @@ public final class LiveImport {
         report.discardParts();
       }
       new ScanImport(run, () -> isStopped).run();
+    }
+  }
+
+  private void feedStandby(Source source, Destination target, TargetState state) {
+    try (StandbyFence fence = new StandbyFence(target.place(), state, options, messages);
+        SourceServer mirror = new SourceServer(from)) {
+      // The dump is checked too, but writing it would stall the mirror at each refused start.
+      fence.requireFollowed(Origin.parse(mirror.info("replication").get(Origin.FIELD)));
+      Destination fenced = new Destination(fence.writer(), target.connections());
+      StaleKeys stale = new StaleKeys(Defaults.NONE, messages);
+      ImportRun run = new ImportRun(source, fenced, state, options, report, messages, stale, fence);
+      new StandbyImport(run, fence, () -> isStopped).run();
     }
   }
 

@@ -102,6 +102,16 @@ final class MirrorReader implements AutoCloseable {
     return lacking;
   }
 
+  /** The commands that complete a follower's compaction rules and search definitions. */
+  List<List<byte[]>> definitions() {
+    return ask(Words.of("MIRROR", "DEFINITIONS")).parts().stream()
+        .map(line -> io.pontoon.ops.shell.Words.split(line.utf8()))
+        .map(
+            words ->
+                words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
+        .toList();
+  }
+
   /** Stops the mirror's replay for so long; 0 resumes it. */
   void hold(long millis) {
     ask(Words.of("MIRROR", "HOLD", millis));

@@ -74,7 +74,7 @@ final class ReplicaImport {
           report.incomplete("stopped before the first key");
         } else {
           requireReadRights();
-          if (admission.decide()) {
+          if (admission.decide(isStopped)) {
             follow(shards);
           }
         }

@@ -88,6 +88,9 @@ final class ShardFollower {
       long keys = survey(sync);
       long database = load(sync, keys);
       hasEndedAtCut = true;
+      if (run.fence() != null && report.isWhole()) {
+        run.fence().loaded();
+      }
       replay(sync, database);
       restart("the source cannot resume its stream where the link broke");
     } catch (Abandoned e) {
@@ -148,6 +151,14 @@ final class ShardFollower {
         survey.moduleTypes().forEach(run.stale()::loaded);
       }
       keys = survey.keys();
+      if (run.fence() != null) {
+        if (admission.isOpen() && !report.isWhole()) {
+          throw new TransferException(
+              "Pontoon keeps its keys, because it cannot hold the data of the new dump listed"
+                  + " above");
+        }
+        run.fence().admit(survey.origin(), keys, hasWritten || run.has(ImportOptions.Flag.FLUSH));
+      }
     }
     isSurveyed = true;
     while (!admission.isOpen()) {
@@ -230,6 +241,9 @@ final class ShardFollower {
           place()
               + " has come back empty, as after a restart without persistence. Pontoon keeps its"
               + " keys; to delete them, import again with --flush");
+    }
+    if (!run.beginLoad(() -> isEnding)) {
+      throw new Abandoned();
     }
     hasEndedAtCut = false;
     run.state().flushImported();

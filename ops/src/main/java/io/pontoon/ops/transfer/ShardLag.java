@@ -35,6 +35,12 @@ final class ShardLag implements AutoCloseable {
   private long mark;
   private boolean hasOffsets = true;
 
+  /** A position that {@link #sampled} has yet to reach. It stays while the mark moves on. */
+  private SourceServer.@Nullable Position sample;
+
+  private @Nullable StreamReplay sampled;
+  private long cutTime;
+
   ShardLag(ShardFollower follower) {
     this.follower = follower;
     this.server = new SourceServer(follower.feed().server());
@@ -80,6 +86,10 @@ final class ShardLag implements AutoCloseable {
       follower.feed().reconnect();
     }
     mark = position.offset();
+    if (isSameHistory && !current.sync().isSuperseded() && (sample == null || sampled != current)) {
+      sample = position;
+      sampled = current;
+    }
     if (position.hasLostMaster()) {
       return follower.place() + " is a replica that has lost its master";
     }
@@ -117,6 +127,15 @@ final class ShardLag implements AutoCloseable {
     marked.wasLevelAt(measured);
     follower.hasCaughtUp();
     return marked.hasLateTtls() ? 1 : 0;
+  }
+
+  /** The time of a mirror's cut that Pontoon is known to have reached; 0 if there is none. */
+  long cutTime() {
+    if (sample != null && sampled != null && sampled.applied() >= sample.offset()) {
+      cutTime = sample.cutTime();
+      sample = null;
+    }
+    return cutTime;
   }
 
   /** The bytes up to the last {@link #mark} that the replay of that time has not applied. */

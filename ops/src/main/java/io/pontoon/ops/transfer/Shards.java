@@ -128,6 +128,11 @@ final class Shards implements AutoCloseable {
     return shards.stream().allMatch(shard -> shard.follower.holdsCut());
   }
 
+  /** See {@link ShardLag#cutTime}. A mirror has one shard. */
+  long cutTime() {
+    return shards.getFirst().lag.cutTime();
+  }
+
   /** The progress line, which ends with {@code state} unless that is empty. */
   String progress(String state) {
     TransferReport report = run.report();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>No key is read again, because a mirror has no reads and its commands have exact results. A
  *       refused write therefore ends the import, whose restart loads a new dump.
  *   <li>However the import ends, it says whether the standby holds a whole cut.
+ *   <li>The {@link StandbyFence} admits each dump, and keeps other imports out.
  * </ul>
  */
 @NullMarked
@@ -34,9 +35,11 @@ final class StandbyImport {
   private final TransferReport report;
   private final BooleanSupplier isStopped;
   private final ExpiryLease lease;
+  private final StandbyFence fence;
   private Shards.Lag lag = new Shards.Lag(0, "");
 
-  StandbyImport(ImportRun run, BooleanSupplier isStopped) {
+  StandbyImport(ImportRun run, StandbyFence fence, BooleanSupplier isStopped) {
+    this.fence = fence;
     this.run = run;
     this.report = run.report();
     this.isStopped = isStopped;
@@ -53,17 +56,25 @@ final class StandbyImport {
       } finally {
         shards.close();
         lag = shards.remaining(lag);
-        conclude(admission.hasBegun(), shards.holdCut());
+        fence.end(holdsCut(shards), shards.cutTime());
+        conclude(admission.hasBegun(), holdsCut(shards));
+      }
+      if (fence.isPromoted()) {
+        return;
       }
       lease.requireUnbroken();
       if (report.isWhole() && mustCompare()) {
         new FileComparison(report, run.options(), run.messages()).compare(run, () -> false);
       }
     } finally {
-      if (lease.mayOutlast()) {
+      if (lease.mayOutlast() && !fence.isSuperseded()) {
         report.note("expiry resumes within 31 s, or with CONFIG SET expiry-paused-until 0");
       }
     }
+  }
+
+  private boolean holdsCut(Shards shards) {
+    return shards.holdCut() && report.isWhole() && !lease.hasLapsed();
   }
 
   private boolean mustCompare() {
@@ -88,7 +99,9 @@ final class StandbyImport {
               + "; allow +config|get +config|set for the Pontoon user");
     }
     String user = run.target().place().access().user();
-    if (run.has(ImportOptions.Flag.FLUSH) && (user == null || user.equals("default"))) {
+    if (run.has(ImportOptions.Flag.FLUSH)
+        && !fence.isFenced()
+        && (user == null || user.equals("default"))) {
       run.messages()
           .say(
               "warning: the default user cannot be deleted, so a restarted import could flush this"
@@ -100,12 +113,15 @@ final class StandbyImport {
     while (!shards.areSurveyed() && !isStopped.getAsBoolean()) {
       poll(shards, POLL_MILLIS);
     }
-    if (isStopped.getAsBoolean() || !admission.decide()) {
+    if (isStopped.getAsBoolean() || !admission.decide(isStopped)) {
       return;
     }
     boolean untilCaughtUp = run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
     while (!isStopped.getAsBoolean() && report.isWhole() && !(untilCaughtUp && lag.isZero())) {
       poll(shards, lag.isZero() ? IDLE_POLL_MILLIS : POLL_MILLIS);
+      if (fence.isPromoted()) {
+        return;
+      }
     }
     Timer stopping = new Timer();
     do {
@@ -119,6 +135,15 @@ final class StandbyImport {
 
   private void poll(Shards shards, long pauseMillis) {
     Timer.pause(pauseMillis);
+    fence.report(
+        shards.cutTime(),
+        () -> {
+          run.state().reportEvictions(report);
+          return holdsCut(shards);
+        });
+    if (fence.isSuperseded() || (fence.isHeld() && shards.areSurveyed())) {
+      return;
+    }
     boolean wasZero = lag.isZero();
     lag = shards.measure(MEASURE_MILLIS);
     lease.requireUnbroken();
@@ -135,9 +160,14 @@ final class StandbyImport {
   }
 
   private void conclude(boolean hasBegun, boolean holdsCut) {
-    if (!hasBegun) {
+    if (fence.isPromoted()) {
+      run.messages().say("the standby has been promoted, so this import ends; do not restart it");
+    } else if (fence.isSuperseded()) {
+      lease.handOver();
+      report.incomplete("this import is fenced; INFO standby shows what Pontoon holds");
+    } else if (!hasBegun) {
       report.incomplete(UNCHANGED);
-    } else if (!holdsCut || !report.isWhole() || lease.hasLapsed()) {
+    } else if (!holdsCut) {
       report.incomplete(
           "Pontoon does not hold a whole cut, and a mirror cannot be read key by key; do not"
               + " promote it before an import with --flush has loaded a new dump");

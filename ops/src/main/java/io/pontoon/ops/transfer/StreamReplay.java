@@ -73,7 +73,7 @@ final class StreamReplay implements AutoCloseable {
     writes.select(database);
     RdbInput in = new RdbInput(this::receive, 0);
     try {
-      while (!isOver() && !in.isAtEnd()) {
+      while (!isOver() && !in.isAtEnd() && awaitRelease()) {
         List<byte[]> words = CommandReader.next(in, isMirror ? large : CommandReader.WHOLE);
         long end = sync.start() + in.position();
         if (!words.isEmpty()) {
@@ -88,6 +88,18 @@ final class StreamReplay implements AutoCloseable {
     } finally {
       writes.pipeline().settle();
     }
+  }
+
+  /** Waits between batches while a promotion holds the standby. Returns false to end instead. */
+  private boolean awaitRelease() {
+    while (!isInTransaction && run.fence() != null && run.fence().isHeld()) {
+      if (isOver()) {
+        return false;
+      }
+      writes.pipeline().flush();
+      Timer.pause(POLL_MILLIS);
+    }
+    return true;
   }
 
   private boolean isOver() {

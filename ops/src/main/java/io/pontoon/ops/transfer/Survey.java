@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.transfer.key.IgnoredStream;
@@ -42,6 +43,7 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   private final Consumer<Key> existing;
   private final List<Key> unchecked = new ArrayList<>();
   private long keys;
+  private Origin origin = Origin.UNKNOWN;
   private boolean hasDeadlines;
   private boolean hasLargeStream;
   private final Set<ModuleType> moduleTypes = EnumSet.noneOf(ModuleType.class);
@@ -93,6 +95,15 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
 
   long keys() {
     return keys;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  @Override
+  public void about(String name, String value) {
+    origin = name.equals(Origin.FIELD) ? Origin.parse(value) : origin;
   }
 
   /** Whether any key or field expires. */

@@ -6,6 +6,7 @@ import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
+import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.Pipeline;
@@ -25,8 +26,9 @@ final class TargetState {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final int EVICTION_MILLIS = 2_000;
 
-  private final Endpoint place;
+  private volatile Endpoint place;
   private final long evicted;
+  private final String id;
   private volatile boolean hadFunctions;
   private final boolean acceptsAnyKeys;
 
@@ -49,6 +51,12 @@ final class TargetState {
       acceptsAnyKeys = !to.insist(spread, true).isError();
     }
     evicted = number(info(), "evicted_keys");
+    id = clusterId(place);
+  }
+
+  /** Makes later flushes pass through a standby's fence. */
+  void writeAs(Endpoint writer) {
+    place = writer;
   }
 
   /** Whether one command may name keys of several groups. */
@@ -157,12 +165,32 @@ final class TargetState {
    * keys.
    */
   void requireOtherThan(Endpoint source) {
-    String id = clusterId(place);
     if (source.place().equals(place.place()) || (!id.isEmpty() && id.equals(clusterId(source)))) {
       throw new TransferException(
           "nothing was imported, because --from and --server name the same cluster; name the Redis"
               + " with --from");
     }
+  }
+
+  /** Refuses a mirror of the target itself, which would send the flush back without end. */
+  void requireOtherThan(Origin mirror) {
+    if (id.isEmpty() && !mirror.equals(Origin.UNKNOWN)) {
+      throw new TransferException(
+          "Pontoon is unchanged, because it may be the cluster that the mirror follows; allow"
+              + " +cluster|info for the Pontoon user");
+    } else if (id.equals("pontoon_cluster_id:" + mirror.cluster())) {
+      throw new TransferException(
+          "Pontoon is unchanged, because the mirror follows the archive of this same cluster; name"
+              + " the standby with --server");
+    }
+  }
+
+  /** The memory or capacity of all nodes together; 0 if it is unlimited. */
+  long capacity() {
+    Map<String, String> info = info();
+    long max = number(info, "maxmemory");
+    // A tiered node's capacity is an estimate from the keys that are about to be replaced.
+    return max == 0 ? 0 : Math.max(max, number(info, "tiering_data_max"));
   }
 
   /** The server's cluster ID. Empty if the server is not Pontoon or does not report it. */

@@ -3,6 +3,7 @@ package io.pontoon.router.console;
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.option.ConfigOption;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -147,6 +148,10 @@ final class MapChanges {
     }
     if (old.rules().revision() != next.rules().revision()) {
       add("The prefix rules changed; LOCALITY RULES lists them");
+    }
+    Standby.Phase phase = Standby.of(next.settings()).phase();
+    if (phase != Standby.of(old.settings()).phase()) {
+      add("The state as a standby is now " + phase.word());
     }
     if (!old.settings().archiveRun().equals(next.settings().archiveRun())) {
       add(next.settings().archiveRun().isEmpty() ? "Archiving stopped" : "An archiver started");

@@ -36,6 +36,8 @@ final class Gate {
     LEVEL,
     /** The cluster's map is known, and all members support the command. */
     CLUSTER,
+    /** If the cluster is or was a standby, this client may write. */
+    STANDBY,
     /** At a node's own port, the node serves its slot. */
     REDIRECT,
     /** Rate limits and load shedding admit it. Last, because it charges the command. */
@@ -84,6 +86,7 @@ final class Gate {
             case TRANSACTION -> transaction(request);
             case LEVEL -> level(request);
             case CLUSTER -> cluster(request.spec());
+            case STANDBY -> standby(request);
             case REDIRECT -> redirect(request);
             case QUOTA -> request.client().admission().refusal(request.spec(), request.args());
           };
@@ -157,6 +160,27 @@ final class Gate {
         : "ERR "
             + spec.quoted()
             + " needs a newer cluster version: upgrade all members, then run UPGRADE FINISH";
+  }
+
+  private @Nullable String standby(Request request) {
+    long run = request.client().state().standbyRun;
+    if (!loop.standby().refuses(run) || !mayWrite(request)) {
+      return null;
+    }
+    return run == 0
+        ? "READONLY You can't write against a read only standby; use its source, or run 'pontoon"
+            + " promote'"
+        : "READONLY a newer import or a promotion has taken over this standby";
+  }
+
+  /** A script counts as a write, unless it is called in its read-only form. */
+  private static boolean mayWrite(Request request) {
+    CommandSpec spec = request.spec();
+    return spec.isWrite()
+        || (spec.has(Trait.EXECUTES_QUEUE) && request.client().transaction().writes())
+        || (spec.has(Trait.PAUSED_AS_WRITE)
+            && !spec.has(CommandSpec.Flag.READONLY)
+            && !spec.has(CommandSpec.Flag.PUBSUB));
   }
 
   private @Nullable String redirect(Request request) {

@@ -1,5 +1,6 @@
 package io.pontoon.router.health;
 
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.router.health.Finding.Severity;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -44,7 +45,19 @@ public final class Diagnosis {
     TrafficChecks.check(facts, findings);
     UpkeepChecks.check(facts, findings);
     List<Finding> found = findings.sorted();
-    return new Verdict(summary(found, serving, spare), found, facts.lastBackup());
+    return new Verdict(summary(found, serving, spare) + role(facts), found, facts.lastBackup());
+  }
+
+  /** A sentence that follows the summary of a standby. */
+  private static String role(HealthFacts facts) {
+    Standby standby = Standby.of(facts.cluster().map().settings());
+    String lag = Phrases.count(Math.max(0, facts.now() - standby.cutTime() / 1_000), "second");
+    return switch (standby.phase()) {
+      case NONE, PROMOTED -> "";
+      case LOADING -> " It is a standby whose import has not loaded a whole cut.";
+      case FOLLOWING -> " It is a standby, " + lag + " behind its source.";
+      case PAUSED -> " It is a standby whose import has stopped, " + lag + " behind its source.";
+    };
   }
 
   private static String summary(List<Finding> found, String serving, int spare) {

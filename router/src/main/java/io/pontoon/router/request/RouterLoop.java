@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.env.Clock;
@@ -82,6 +83,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private CommandDispatcher dispatcher;
   private SlowCommands slowCommands;
   private ClientLimits limits;
+  private Standby standby = Standby.NONE;
   private long settingsRevision;
 
   private final List<Front> fronts = new ArrayList<>();
@@ -451,7 +453,26 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
       slowCommands.configure(settings);
       limits = ownLimits.loweredBy(settings);
       fronts.forEach(front -> front.configure(settings));
+      follow(Standby.of(settings));
     }
+  }
+
+  /** A pop that is already blocked would take the import's elements, so its wait ends. */
+  private void follow(Standby next) {
+    boolean becomesReadOnly = next.refuses(0) && !standby.refuses(0);
+    standby = next;
+    if (becomesReadOnly) {
+      for (ClientContext connection : List.copyOf(connections)) {
+        BlockedClient.Waiting waiting = connection.blocked().waiting();
+        if (waiting != null) {
+          waiting.end("UNBLOCKED the cluster has become a read-only standby");
+        }
+      }
+    }
+  }
+
+  public Standby standby() {
+    return standby;
   }
 
   public Admission admission() {

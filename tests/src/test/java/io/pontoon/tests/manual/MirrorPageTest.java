@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Follows the recipes of the page on the mirror. Each host is a port on the loopback address, the
- * bucket is a directory, and two shell functions stand in for systemd.
+ * bucket is a directory, and a shell function stands in for systemd.
  */
 @Tag("long")
 @ResourceLock(Terminal.PORTS)
@@ -29,7 +29,6 @@ class MirrorPageTest {
 
   private static final String SYSTEMD =
       """
-      journalctl() { tail -n "$4" "$2.log"; }
       systemctl() { kill "$(cat "$2.pid")" && until [ -f "$2.ended" ]; do sleep 0.1; done; rm "$2.ended"; }
       """;
 
@@ -54,7 +53,7 @@ class MirrorPageTest {
   @Test
   void theWayBackTheStandbyAndTheFeedWork() {
     List<Example> examples = Example.of(PAGE);
-    assertEquals(6, examples.size(), "the page has changed");
+    assertEquals(5, examples.size(), "the page has changed");
     try (Terminal terminal = new Terminal();
         RedisServer valkey = RedisServer.ofRelease("valkey-9.1");
         DevServer standby = new DevServer(1)) {
@@ -77,13 +76,12 @@ class MirrorPageTest {
           "pontoon dev --nodes 1 --shards 2 --archive /tmp/archive --archive.key-file archive.key");
       DATA.forEach(command -> type(terminal, "redis-cli -h db " + command));
 
-      follow(terminal, examples.subList(0, 3));
+      follow(terminal, examples.subList(0, 2));
       type(terminal, "redis-cli -h valkey INCR promoted  # \"1\"");
       type(terminal, "redis-cli -h valkey FCALL one 0  # \"1\"");
       type(terminal, "systemctl stop mirror");
-      followStandby(terminal, examples.get(3), examples.get(4));
-
-      follow(terminal, examples.subList(5, 6));
+      followStandby(terminal, examples.get(2), examples.get(3));
+      follow(terminal, examples.subList(4, 5));
       type(terminal, "grep -c greeting dump.rdb");
       type(terminal, "cat own.log  # shows \"Logging commands\"");
       type(terminal, "redis-cli -h db INCR fed");
@@ -96,7 +94,10 @@ class MirrorPageTest {
     type(terminal, "redis-cli -h db TS.CREATERULE raw sums AGGREGATION sum 10");
     type(
         terminal, "redis-cli -h db JSON.SET json . '[1]' && redis-cli -h db TDIGEST.CREATE digest");
+    type(terminal, "redis-cli -h db TS.ADD raw 1 5 && redis-cli -h db FT.DICTADD words kept gone");
     follow(terminal, List.of(feeding));
+    type(terminal, "redis-cli -h db FT.DICTDEL words gone && redis-cli -h db SET last 1");
+    type(terminal, "redis-cli -h standby EXISTS last  # shows \"1\"");
     type(terminal, "redis-cli -h standby EXISTS digest  # shows \"1\"");
     type(
         terminal,
@@ -104,6 +105,10 @@ class MirrorPageTest {
     follow(terminal, List.of(promotion));
     type(terminal, "redis-cli -h standby TS.INFO raw | grep sums");
     type(terminal, "redis-cli -h standby GET greeting  # \"hello\"");
+    type(terminal, "test \"$(redis-cli -h standby FT.DICTDUMP words | cat)\" = kept");
+    type(
+        terminal,
+        "redis-cli -h standby TS.ADD raw 11 1 && redis-cli -h standby TS.GET sums | grep 5");
   }
 
   private void follow(Terminal terminal, List<Example> examples) {
@@ -120,7 +125,7 @@ class MirrorPageTest {
       line =
           "{ %1$s >%2$s.log 2>&1 & echo $! >%2$s.pid; wait; touch %2$s.ended; } >/dev/null 2>&1 &"
               .formatted(service.group(1), service.group(2));
-    } else if (line.contains("--compare-only")) {
+    } else if (line.matches(".*(--compare-only|pontoon promote).*")) {
       // Terminal would repeat it until it shows the text, but the first run must succeed.
       line = line.replaceFirst(" +# shows (.*)", " | grep $1");
     }

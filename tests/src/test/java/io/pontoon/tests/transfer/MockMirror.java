@@ -7,6 +7,7 @@ import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.CommandReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,6 +40,14 @@ final class MockMirror implements AutoCloseable {
   private volatile State state = State.ABSENT;
   private List<String> keys = List.of();
   private int history;
+  private long cutTime = 1_700_000_000_000L;
+  private long polls;
+
+  volatile String cluster = "a1";
+  volatile String timeline = "b2";
+  volatile long dataBytes;
+  volatile List<String> definitions = List.of();
+
   private long offset;
 
   MockMirror() throws IOException {
@@ -88,9 +97,14 @@ final class MockMirror implements AutoCloseable {
     if (isWhole) {
       bytes.writeBytes(RespConnection.encode(List.of("EXEC")));
       offset += bytes.size();
+      cutTime += 1_000;
     }
-    for (OutputStream follower : followers) {
-      bytes.writeTo(follower);
+    for (OutputStream follower : List.copyOf(followers)) {
+      try {
+        bytes.writeTo(follower);
+      } catch (IOException gone) {
+        followers.remove(follower);
+      }
     }
   }
 
@@ -128,9 +142,20 @@ final class MockMirror implements AutoCloseable {
     if (name.equals("INFO")) {
       String info =
           words.contains("mirror")
-              ? "mirror_ready:" + (state == State.LOADING ? 0 : 1)
-              : "master_replid:" + id + "\r\nmaster_repl_offset:" + offset;
+              ? "mirror_ready:"
+                  + (state == State.LOADING ? 0 : 1)
+                  + "\r\nmirror_idle_polls:"
+                  + ++polls
+                  + "\r\n"
+              : "";
+      if (words.contains("replication")) {
+        info +=
+            "master_replid:%s\r\nmaster_repl_offset:%d\r\n%s:%s"
+                .formatted(id, offset, Origin.FIELD, origin());
+      }
       reply(out, "$" + info.length() + "\r\n" + info);
+    } else if (name.equals("MIRROR")) {
+      out.write(RespConnection.encode(definitions));
     } else if (!name.matches("PING|REPLCONF|PSYNC")) {
       reply(out, "-ERR unknown command '" + name + "'");
     } else if (state == State.LOADING) {
@@ -143,9 +168,14 @@ final class MockMirror implements AutoCloseable {
     }
   }
 
+  private String origin() {
+    return new Origin(cluster, timeline, cutTime, dataBytes).text();
+  }
+
   private void sendDump(OutputStream out) throws IOException {
     ByteArrayOutputStream dump = new ByteArrayOutputStream();
     RdbWriter writer = new RdbWriter(dump::write, RdbTarget.DEFAULT);
+    writer.about(Origin.FIELD, origin());
     writer.database(0);
     for (String key : keys) {
       writer.key(ValueForm.STRING, key.getBytes(ISO_8859_1), 0, key.length());

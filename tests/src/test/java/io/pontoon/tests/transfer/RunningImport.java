@@ -1,5 +1,6 @@
 package io.pontoon.tests.transfer;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
@@ -18,6 +19,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A live import in this process. */
@@ -61,7 +63,11 @@ final class RunningImport implements AutoCloseable {
   }
 
   RunningImport(SentinelLookup source, Endpoint pontoon, Flag... flags) {
-    running = new LiveImport(source, ImportOptions.of(flags), report, lines::add);
+    this(source, pontoon, ImportOptions.of(flags));
+  }
+
+  RunningImport(SentinelLookup source, Endpoint pontoon, ImportOptions options) {
+    running = new LiveImport(source, options, report, lines::add);
     ended =
         CompletableFuture.runAsync(
             () -> running.run(new Destination(pontoon, 2)),
@@ -121,6 +127,20 @@ final class RunningImport implements AutoCloseable {
     Await.until(this::output, Await.PATIENCE, ended::isDone);
     ended.join();
     return report.isWhole();
+  }
+
+  /** Waits until the import fails by itself, and returns all that it has said. */
+  String failure() {
+    try {
+      assertFalse(succeeds(), this::output);
+      return output();
+    } catch (CompletionException failed) {
+      return output() + failed.getMessage();
+    }
+  }
+
+  boolean hasEnded() {
+    return ended.isDone();
   }
 
   /** Stops the import as Ctrl-C does, and returns whether it reports success. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** An import from a mirror leaves a whole cut in the standby, or says that it has not. */
 @Tag("integration")
 class StandbyImportTest {
-  private static final String USER =
+  static final String USER =
       "ACL SETUSER standby reset on >secret ~* +@read +@write +@connection +info +time"
           + " +cluster|info +function|list +config|get +config|set +ft.config";
   private static final String LEVEL = "; 0 bytes behind";
@@ -53,6 +53,7 @@ class StandbyImportTest {
   void begin() throws IOException {
     mirror = new MockMirror();
     assertEquals("OK", ask(USER));
+    StandbyRig.forgetRole(standby);
     ask("CONFIG SET expiry-paused-until 0");
     ask("FLUSHALL");
     ask("SET old 1");

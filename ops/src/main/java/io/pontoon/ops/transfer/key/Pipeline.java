@@ -55,6 +55,18 @@ public final class Pipeline implements AutoCloseable {
       throw new TargetFailure(e.getMessage(), e);
     }
     Thread.ofPlatform().name("replies of " + to.place()).daemon().start(this::read);
+    if (to.standbyRun() != 0) {
+      nameRun();
+    }
+  }
+
+  /** Waits for the reply, because a write without the run would pass the standby's fence. */
+  private void nameRun() {
+    Reply reply = ask(Words.of("STANDBY", "WRITER", to.standbyRun()));
+    if (reply.isError()) {
+      close();
+      throw new TargetFailure(to.place() + " answers STANDBY with: " + reply.utf8());
+    }
   }
 
   /** Whether the reply is an error that the same command need not get later. */
@@ -236,6 +248,9 @@ public final class Pipeline implements AutoCloseable {
     try {
       while (!isClosed) {
         Reply reply = connection.read();
+        if (reply.isError() && reply.utf8().startsWith("READONLY ")) {
+          throw new TransferException(to.place() + " answers: " + reply.utf8());
+        }
         Waiting next = waiting.element();
         next.then.accept(reply);
         waiting.remove();

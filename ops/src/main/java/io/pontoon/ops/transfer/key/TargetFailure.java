@@ -13,7 +13,7 @@ public final class TargetFailure extends TransferException {
     super(message);
   }
 
-  TargetFailure(String message, Throwable cause) {
+  public TargetFailure(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -1,6 +1,7 @@
 package io.pontoon.router.command.server;
 
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.protocol.NodeTiering;
@@ -83,6 +84,7 @@ final class InfoReply {
         sections.add("reads");
         sections.add("archive");
         sections.add("search");
+        sections.add("standby");
       }
       sections.add(name);
     }
@@ -186,6 +188,12 @@ final class InfoReply {
         showsArchive ? Set.of("archive") : sections,
         "archive",
         to -> lines(to, ArchiveView.of(cluster)));
+    Standby standby = Standby.of(facts.settings().get());
+    section(
+        text,
+        sections.containsAll(DEFAULT) && standby.isStandby() ? Set.of("standby") : sections,
+        "standby",
+        to -> lines(to, StandbyCommands.info(standby, facts.clock().wallMillis())));
   }
 
   private static void lines(StringBuilder to, Map<String, Object> fields) {

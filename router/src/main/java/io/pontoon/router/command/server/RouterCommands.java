@@ -76,6 +76,7 @@ public final class RouterCommands {
     new AclCommands(facts).register(local);
     new ServerCommands(facts).register(local);
     new HotKeysCommands(facts).register(local);
+    new StandbyCommands(facts).register(local);
     ClientCommands.register(local, facts);
     local.bindRest(
         CommandReplies::answers,

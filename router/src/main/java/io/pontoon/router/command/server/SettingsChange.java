@@ -5,6 +5,7 @@ import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
+import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.Failure;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -25,7 +27,7 @@ import java.util.function.Function;
  * the OK, through any router, is carried out under them. Used on one loop.
  */
 final class SettingsChange {
-  private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
+
   private static final String UNCONFIRMED =
       "INDETERMINATE not all groups have confirmed the settings; they may still take effect";
 
@@ -37,6 +39,7 @@ final class SettingsChange {
   private final ReplySink sink;
   private final long deadline;
   private SortedMap<String, String> values;
+  private Consumer<RespWriter> success = RespWriter::ok;
 
   /**
    * @param plan gives the normalized values by name; it is asked again after a conflicting change
@@ -55,6 +58,12 @@ final class SettingsChange {
     this.whenInForce = whenInForce;
     this.sink = sink;
     this.deadline = facts.clock().monotonicNanos() + cluster.deadline();
+  }
+
+  /** Replaces the reply OK. */
+  SettingsChange replying(Consumer<RespWriter> reply) {
+    success = reply;
+    return this;
   }
 
   /**
@@ -134,6 +143,8 @@ final class SettingsChange {
 
   private void inForce() {
     whenInForce.run();
-    sink.onReply(OK, 0, OK.length);
+    RespWriter to = new RespWriter(128);
+    success.accept(to);
+    sink.onReply(to.array(), 0, to.length());
   }
 }

@@ -83,6 +83,9 @@ public final class ClientState {
   /** Takes each part of a transaction of this client alone, and its group. */
   public ObjIntConsumer<Args> onPartSent = (_, _) -> {};
 
+  /** The run that {@code STANDBY WRITER} has named, or 0. {@code RESET} keeps it. */
+  public long standbyRun;
+
   public boolean noEvict;
   public boolean noTouch;
 

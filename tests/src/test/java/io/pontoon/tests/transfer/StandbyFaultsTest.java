@@ -1,0 +1,167 @@
+package io.pontoon.tests.transfer;
+
+import static io.pontoon.tests.transfer.RedisCluster.call;
+import static io.pontoon.tests.transfer.StandbyRig.LEVEL;
+import static io.pontoon.tests.transfer.StandbyRig.assertHas;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.command.option.Standby.Phase;
+import io.pontoon.ops.source.SentinelLookup;
+import io.pontoon.ops.transfer.ImportOptions.Flag;
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.DevServer;
+import io.pontoon.tests.transfer.MockMirror.State;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Each tool loses the standby or the mirror at every step of a reload and of a promotion. A
+ * promotion must then either fail, or give a whole cut.
+ */
+@Tag("integration")
+@Tag("long")
+class StandbyFaultsTest {
+  private static final String CHANGES =
+      "SET\r\n\\$[0-9]+\r\n[0-9]+ [a-z]+ |FLUSH|RESTORE|TS\\.|FT\\.|PSYNC|MIRROR";
+  private static final List<String> OLD = List.of("a", "b");
+  private static final List<String> NEW = List.of("c", "d", "e");
+  private static final int SHORT_MILLIS = 1_000;
+
+  private static DevServer standby;
+
+  @BeforeAll
+  static void startStandby() {
+    standby = new DevServer(2, "router.deadline=2s");
+  }
+
+  @AfterAll
+  static void stopStandby() {
+    standby.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReloadLeavesAWholeCutOrRefusesThePromotion(boolean losesMirror) throws IOException {
+    boolean hasFailed = true;
+    for (int step = 0; hasFailed; step++) {
+      try (StandbyRig rig = new StandbyRig(standby);
+          FailingLink link =
+              new FailingLink(losesMirror ? rig.mirror.port() : standby.port(), CHANGES)) {
+        rig.mirror.restart(State.READY, OLD.toArray(String[]::new));
+        try (RunningImport running =
+            new RunningImport(
+                SentinelLookup.none(
+                    RunningImport.at(losesMirror ? link.port() : rig.mirror.port())),
+                StandbyRig.asUser(losesMirror ? standby.port() : link.port()),
+                StandbyRig.options(SHORT_MILLIS, "", Flag.READ_ONLY))) {
+          awaitPhase(Phase.FOLLOWING);
+          long before = StandbyRig.state(standby).serial();
+          link.failAt(step);
+          rig.mirror.restart(State.READY, NEW.toArray(String[]::new));
+          Await.until(
+              running::output,
+              Await.PATIENCE,
+              () -> link.hasFailed() || StandbyRig.state(standby).serial() >= before + 2);
+          link.failAt(Integer.MAX_VALUE);
+          hasFailed = link.hasFailed();
+          check(rig, running, losesMirror || !hasFailed);
+        }
+      }
+    }
+  }
+
+  private static void awaitPhase(Phase phase) {
+    Await.until(phase.word(), Await.PATIENCE, () -> StandbyRig.state(standby).phase() == phase);
+  }
+
+  private static void check(StandbyRig rig, RunningImport running, boolean reachesStandby) {
+    String outcome =
+        rig.promote(standby.port(), false, false, reachesStandby ? 60_000 : SHORT_MILLIS);
+    assertEquals(reachesStandby, !outcome.startsWith("failed"), outcome);
+    if (reachesStandby) {
+      assertTrue(List.of(OLD, NEW).contains(rig.keys()), () -> rig.keys().toString());
+      return;
+    }
+    assertHas("READONLY", rig.ask("SET x 1"));
+    running.close();
+    try (RunningImport restarted = rig.start("")) {
+      restarted.await(LEVEL);
+      assertHas("promoted, with", rig.promote(false));
+      assertEquals(NEW, rig.keys());
+    }
+  }
+
+  @Test
+  void aPromotionThatIsCutOffCanBeRepeated() throws IOException {
+    boolean hasFailed = true;
+    for (int step = 0; hasFailed; step++) {
+      try (StandbyRig rig = new StandbyRig(standby);
+          FailingLink link = new FailingLink(standby.port(), CHANGES);
+          RunningImport running = rig.follow("a")) {
+        rig.mirror.batch("TS.ADD raw 1 5", "TS.CREATE sums");
+        rig.mirror.definitions =
+            List.of("TS.CREATERULE raw sums AGGREGATION sum 10", "FT.CREATE i SCHEMA t TEXT");
+        link.failAt(step);
+        String outcome = rig.promote(link.port(), true, false, 4 * SHORT_MILLIS);
+        hasFailed = link.hasFailed();
+        boolean isPromoted = StandbyRig.state(standby).phase() == Phase.PROMOTED;
+        assertTrue(
+            isPromoted != outcome.startsWith("failed") || outcome.contains("promoted or not"),
+            outcome);
+        assertEquals(isPromoted, !rig.ask("DEL x").startsWith("READONLY"));
+        assertHas("promoted, with", rig.promote(true));
+        assertEquals(List.of("a", "raw", "sums"), rig.keys());
+        assertHas("already has a src rule", rig.ask("TS.CREATERULE raw sums AGGREGATION sum 10"));
+        assertEquals(List.of("i"), call(standby, "FT._LIST").texts());
+        Await.until(running::output, Await.PATIENCE, running::hasEnded);
+      }
+    }
+  }
+
+  @Test
+  void theImportResumesAfterAKilledPromotion() throws IOException {
+    try (StandbyRig rig = new StandbyRig(standby);
+        FailingLink link = new FailingLink(standby.port(), CHANGES);
+        RunningImport running = rig.follow("a")) {
+      awaitPhase(Phase.FOLLOWING);
+      link.failAt(2);
+      assertHas("failed", rig.promote(link.port(), false, false, SHORT_MILLIS));
+      rig.mirror.batch("SET b 1");
+      RedisCluster.await(standby, "1", "EXISTS", "b");
+      assertFalse(running.hasEnded(), running::output);
+    }
+  }
+
+  @Test
+  void aRestartedStandbyKeepsItsRoleAndIsLoadedAgain() throws IOException {
+    try (StandbyRig rig = new StandbyRig(standby);
+        RunningImport running = rig.follow("a")) {
+      standby.restart();
+      assertHas("READONLY", rig.ask("SET x 1"));
+      rig.mirror.batch("SET b 1");
+      rig.mirror.restart(State.READY, "a", "b");
+      assertHas("promoted, with", rig.promote(true));
+      assertEquals(List.of("a", "b"), rig.keys());
+      assertTrue(running.succeeds(), running::output);
+    }
+  }
+
+  @Test
+  void forceEndsTheRoleWithoutAWholeCut() throws IOException {
+    try (StandbyRig rig = new StandbyRig(standby);
+        RunningImport running = rig.follow("a")) {
+      rig.mirror.batch("TS.ADD a 1 1");
+      running.failure();
+      assertHas("may be no whole cut", rig.promote(standby.port(), false, true, SHORT_MILLIS));
+      assertEquals("OK", rig.ask("SET x 1"));
+    }
+  }
+}

@@ -292,7 +292,7 @@ public final class ClusterVersion {
   @interface Replayed {}
 
   /** From here on a planned part that only holds its keys can return the replies of its trial. */
-  public static final int LOCKED_TRIALS = 11;
+  @Replayed public static final int LOCKED_TRIALS = 11;
 
   /** From here on the settings may hold the cluster's role as a standby. */
   public static final int STANDBY = 11;

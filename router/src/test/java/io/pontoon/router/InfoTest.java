@@ -106,6 +106,7 @@ class InfoTest {
     all.add("Raft");
     all.add("Reads");
     all.add("Archive");
+    all.add("Standby");
     assertEquals(all, titles(info("everything")));
     assertEquals(List.of("Raft"), titles(info("RAFT")));
     assertEquals(List.of("Replication", "Raft"), titles(info("raft", "replication")));

@@ -1,6 +1,7 @@
 package io.pontoon.router.health;
 
 import io.pontoon.common.command.option.Standby;
+import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.health.Finding.Severity;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -50,7 +51,8 @@ public final class Diagnosis {
 
   /** A sentence that follows the summary of a standby. */
   private static String role(HealthFacts facts) {
-    Standby standby = Standby.of(facts.cluster().map().settings());
+    ClusterMap map = facts.cluster().map();
+    Standby standby = map == null ? Standby.NONE : Standby.of(map.settings());
     String lag = Phrases.count(Math.max(0, facts.now() - standby.cutTime() / 1_000), "second");
     return switch (standby.phase()) {
       case NONE, PROMOTED -> "";

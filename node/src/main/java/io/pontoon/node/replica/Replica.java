@@ -459,11 +459,24 @@ public final class Replica {
 
   /** A leader adds the housekeeping that its state needs to its next entry. */
   public void housekeeping() {
-    if (leads() && proposals.mayPropose() && proposals.length() < config.entryBytes()) {
+    if (leads()
+        && proposals.mayPropose()
+        && proposals.length() < config.entryBytes()
+        && !hasOldMap()) {
       proposals.builder().clusterVersion(clusterVersion());
       machine.housekeeping(stampNow(), proposals.builder());
       checksums.propose(stampNow(), proposals.builder());
     }
+  }
+
+  /**
+   * Whether a new leader of the meta group has yet to apply its predecessor's entries. A map that
+   * it built now could be rejected, with all changes in it. Its own first entry is empty.
+   */
+  private boolean hasOldMap() {
+    return group() == GroupInfo.META
+        && appliedTerm() != softState().term()
+        && lastIndex() - appliedIndex() > 1;
   }
 
   /** The state of another replica's node: whether it is reachable, and its clock trusted. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>From cluster version 10 on, the run's commands that may reach linked keys can follow the keys,
  * with their length (4) and number (4) at the end. The second bit of the header's last byte marks
  * their presence. The highest bit of a key's slot says that the request includes all such commands
- * on that key.
+ * on that key. From version 11 on, the next bit marks a {@linkplain #isLaterPush later push}.
  *
  * <p>The reply with status OK lists the accesses that were not reserved, four bytes each. For keys
  * whose slot has the highest bit set, a 0 before the access says that a command would reach a
@@ -36,6 +36,7 @@ public final class ReserveRequest {
   private static final int HAS_COMMANDS = 2;
   private static final int KEEPS_EARLIER = 4;
   private static final int NAMES_COMMANDS = 0x8000;
+  private static final int LATER_PUSH = 0x4000;
   private static final int TRAILER = 2 * Integer.BYTES;
 
   private ByteBuffer bytes;
@@ -104,6 +105,20 @@ public final class ReserveRequest {
     keys++;
   }
 
+  /** Marks the key that was added last; see {@link #isLaterPush}. */
+  public void markLaterPush() {
+    int at = HEADER + (keys - 1) * KEY;
+    bytes.putChar(at, (char) (bytes.getChar(at) | LATER_PUSH));
+  }
+
+  /**
+   * Whether the run may push to this key after a push in another group. A client that is blocked on
+   * both keys must be woken by the earlier push.
+   */
+  public boolean isLaterPush(int key) {
+    return (bytes.getChar(HEADER + key * KEY) & LATER_PUSH) != 0;
+  }
+
   /** Adds a command that may reach linked keys. */
   public void add(CommandSpec spec, Args args) {
     int at = added.extend(CommandCodec.sizeBound(args));
@@ -147,7 +162,7 @@ public final class ReserveRequest {
   }
 
   public int slot(int key) {
-    return bytes.getChar(HEADER + key * KEY) & ~NAMES_COMMANDS;
+    return bytes.getChar(HEADER + key * KEY) & ~(NAMES_COMMANDS | LATER_PUSH);
   }
 
   /**

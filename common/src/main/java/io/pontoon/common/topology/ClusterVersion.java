@@ -297,6 +297,9 @@ public final class ClusterVersion {
   /** From here on the settings may hold the cluster's role as a standby. */
   public static final int STANDBY = 11;
 
+  /** From here on a reservation marks a push that follows one in another group. */
+  public static final int ORDERED_PUSHES = 11;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -178,6 +178,9 @@ public final class BlockedCommands {
     /** Whether its keys are counted in {@link BlockedCommands#linked}. */
     private boolean isLinking;
 
+    /** Whether its keys are counted in {@link BlockedCommands#awaitedAcross}. */
+    private boolean isAcross;
+
     private final WaitKind kind;
     private final boolean waitsForFirstKeyOnly;
     private final ByteBuffer consumerGroup;
@@ -273,6 +276,7 @@ public final class BlockedCommands {
   private final LinkedHashMap<ByteBuffer, WaitQueue> waiting = new LinkedHashMap<>();
 
   private final LinkedKeys linked = new LinkedKeys();
+  private final LinkedKeys awaitedAcross = new LinkedKeys();
   private final ConsumerTurns consumerTurns = new ConsumerTurns();
   private final StoredPops pops = new StoredPops();
   private int bytes;
@@ -306,6 +310,11 @@ public final class BlockedCommands {
 
   public LinkedKeys linked() {
     return linked;
+  }
+
+  /** The lists and sorted sets on which clients are blocked whose routers pop for them. */
+  public LinkedKeys awaitedAcross() {
+    return awaitedAcross;
   }
 
   public StoredPops pops() {
@@ -417,6 +426,10 @@ public final class BlockedCommands {
       if (command.isLinking) {
         linked.count(command.keys, 1);
       }
+      command.isAcross = !command.keys.isEmpty() && WaitKind.isAwait(command.encoded);
+      if (command.isAcross) {
+        awaitedAcross.count(command.keys, 1);
+      }
     }
   }
 
@@ -527,6 +540,10 @@ public final class BlockedCommands {
     if (command.isLinking) {
       command.isLinking = false;
       linked.count(command.keys, -1);
+    }
+    if (command.isAcross) {
+      command.isAcross = false;
+      awaitedAcross.count(command.keys, -1);
     }
     for (ByteBuffer key : command.keys) {
       WaitQueue of = waiting.get(key);

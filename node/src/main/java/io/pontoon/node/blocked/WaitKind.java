@@ -64,6 +64,11 @@ public enum WaitKind {
     return null;
   }
 
+  /** Whether an encoded blocking command is the internal command {@code await}. */
+  static boolean isAwait(byte[] encoded) {
+    return CommandTable.standard().byId(CommandCodec.id(encoded, 0)).name().equals("await");
+  }
+
   /** Whether an encoded blocking command moves an element from its first key to its second. */
   static boolean isMove(byte[] encoded) {
     String name = CommandTable.standard().byId(CommandCodec.id(encoded, 0)).name();

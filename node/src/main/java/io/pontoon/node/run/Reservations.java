@@ -68,6 +68,7 @@ public final class Reservations {
    *
    * @param isLinked by access: whether a blocked command names the key and others
    * @param linking the keys of unapplied commands that may block on several
+   * @param isAwaited by access: whether a client is blocked on the key and on other groups
    * @param isAvailable by slot: whether it stays in this group
    * @param mayExpire by slot: whether one of its keys may expire before a reservation ends
    * @param isPending by access: whether an unapplied command writes the key, perhaps with a
@@ -79,6 +80,7 @@ public final class Reservations {
       KeyHashes locked,
       IntPredicate isLinked,
       KeyHashes linking,
+      IntPredicate isAwaited,
       IntPredicate isAvailable,
       IntPredicate mayExpire,
       IntPredicate isPending,
@@ -112,6 +114,7 @@ public final class Reservations {
         continue;
       }
       if (!isFree(access, keys, request.session())
+          || (request.isLaterPush(i) && keys.isAwaited().test(access))
           || (isLinked && !isFree(link, keys, request.session()))
           || !keys.isAvailable().test(slot)) {
         refused.accept(access);

@@ -16,6 +16,10 @@
  *       expire meanwhile.
  * </ul>
  *
+ * <p>A client that is blocked on several groups pops for the first notification. So a key that it
+ * awaits is not reserved for a push that follows one in another group. The run ends there, and the
+ * later push is sent after the earlier one has notified the client.
+ *
  * <p>A reservation never waits, and skips keys that are locked, reserved or in a waiting batch, so
  * there is no deadlock. If the leader is too busy for a run's batch, its keys stay reserved for the
  * retry, and that router loop gets no other reservation meanwhile. Pipelined reads are validated

@@ -114,6 +114,11 @@ public final class ReserveRound {
     part(group).request.add(slot, access, hasCommands);
   }
 
+  /** Marks the group's last key; see {@link ReserveRequest#isLaterPush}. */
+  public void markLaterPush(int group) {
+    part(group).request.markLaterPush();
+  }
+
   /** Adds a command that may reach linked keys; see {@link ReserveRequest}. */
   public void add(int group, CommandSpec spec, Args args) {
     part(group).request.add(spec, args);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -232,10 +233,18 @@ final class ReservedRuns {
     for (Step step : steps) {
       Request keys = step.keys();
       boolean follows = step.is(StepTrait.FOLLOWS_RUN);
+      boolean isLaterPush =
+          round.version >= ClusterVersion.ORDERED_PUSHES
+              && !follows
+              && mayPush(keys.spec(), keys.args())
+              && run.addPush(step.group);
       boolean hasCommands = round.namesLinks() && addCommands(step.group, keys.spec(), keys.args());
       for (cursor.reset(keys.spec(), keys.args()); !follows && cursor.next(); ) {
         int access = access(round, step, keys.args());
         round.keys.add(step.group, cursor.slot(routes.rules()), access, hasCommands);
+        if (isLaterPush) {
+          round.keys.markLaterPush(step.group);
+        }
       }
       round.bytes += step.bytes();
     }
@@ -265,6 +274,20 @@ final class ReservedRuns {
       next().keys.add(group, spec, args);
     }
     return namesItsKeys(spec);
+  }
+
+  /** Whether the command may add elements to a list or sorted set. */
+  private boolean mayPush(CommandSpec spec, Args args) {
+    if (compound.is(spec)) {
+      return IntStream.range(compound.firstCommand(args), args.count())
+          .anyMatch(i -> mayPush(compound.command(args, i), CompoundCommand.held(args, i)));
+    }
+    return switch (spec.group()) {
+      case "list", "sorted-set", "geo" -> spec.denyOom();
+      case "generic" ->
+          spec.denyOom() || spec.across().renames() || spec.has(Trait.TO_OTHER_DATABASE);
+      default -> spec.isInternal() && spec.isWrite();
+    };
   }
 
   private static boolean namesItsKeys(CommandSpec spec) {

@@ -36,10 +36,22 @@ final class Run {
   /** The number of the run's latest part; the first has 0. */
   int part;
 
+  /** The group of its first push, and whether another group has had one since. */
+  private int pushGroup = -1;
+
+  private boolean pushesToSeveral;
+
   Run(Pipeline pipeline, int count, int awaited) {
     this.pipeline = pipeline;
     this.count = count;
     this.awaited = awaited;
+  }
+
+  /** Notes a step that may push, and returns whether an earlier one was for another group. */
+  boolean addPush(int group) {
+    pushGroup = pushGroup < 0 ? group : pushGroup;
+    pushesToSeveral |= group != pushGroup;
+    return pushesToSeveral;
   }
 
   /** A view of the run's steps, valid until the pipeline changes. */

@@ -258,6 +258,24 @@ final class EarlyPopTest extends DistantScenario {
     checkLeft(1);
   }
 
+  @ParameterizedTest
+  @EnumSource(Layout.class)
+  void theEarlierOfTwoPipelinedPushesIsServed(Layout layout) {
+    start(layout);
+    last = first.equals(last) ? "{" + first + "}other" : last;
+    SimClient pusher = client();
+    for (List<String> keys : List.of(List.of(first, last), List.of(last, first))) {
+      for (String pushes :
+          List.of("LPUSH %s x; LPUSH %s y", "MULTI; LPUSH %s x; EXEC; LPUSH %s y")) {
+        finish(send(pusher, router(2), "DEL " + first + "; DEL " + last));
+        Supplier<String> pop = block();
+        finish(send(pusher, router(2), pushes.formatted(keys.getFirst(), keys.getLast())));
+        assertEquals(popped(keys.getFirst(), "x"), replyOf(pop));
+        checkLeft(1);
+      }
+    }
+  }
+
   /** The next leaders have no token, and the router has not heard of the committed grant. */
   @Test
   void aGrantSurvivesItsLeaderAndStaysTheOnlyOne() {

@@ -3,6 +3,7 @@ package io.pontoon.node.replica.machine;
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunState {
   final EarlyPops earlyPops;
   private final CommandTable table;
+  private final CompoundCommand compound;
   private final CommandSpec watch;
   private final Transactions transactions;
   private final RecentChanges changes;
@@ -55,6 +57,9 @@ public final class RunState {
   /** The keys of unapplied commands that may block on more than one key. */
   private KeyHashes linking = new KeyHashes(0);
 
+  /** The keys of unapplied waits of clients that are blocked on several groups. */
+  private KeyHashes awaiting = new KeyHashes(0);
+
   RunState(
       CommandTable table,
       Transactions transactions,
@@ -66,6 +71,7 @@ public final class RunState {
     this.blocked = blocked;
     this.linked = blocked.linked();
     this.table = table;
+    this.compound = new CompoundCommand(table);
     this.watch = table.internal("watch");
     this.transactions = transactions;
     this.changes = transactions.recentChanges();
@@ -149,6 +155,9 @@ public final class RunState {
     if (!linking.isEmpty()) {
       linking = new KeyHashes(0);
     }
+    if (!awaiting.isEmpty()) {
+      awaiting = new KeyHashes(0);
+    }
     LockTable lockTable = transactions.locks();
     allLocked =
         lockTable.isEverythingTaken()
@@ -208,6 +217,10 @@ public final class RunState {
         Footprint command = footprint.of(spec, 0, args);
         if (command.links()) {
           command.addTo(linking);
+        }
+        if (spec.id() == compound.block().id()
+            && compound.command(args, compound.firstCommand(args)).across() == Across.WAIT) {
+          command.addTo(awaiting);
         }
         if (command.locks() || command.conflicts(locked)) {
           command.addTo(locked);
@@ -277,6 +290,7 @@ public final class RunState {
             locked,
             linked::contains,
             linking,
+            access -> blocked.awaitedAcross().contains(access) || awaiting.conflicts(access),
             isAvailable,
             mayExpire,
             access -> unapplied.writes(access, applied),

@@ -18,8 +18,13 @@ public final class ForeignKeys {
   /** A key that is written in its own group, which also gives the reply: here it is OK. */
   public static final int WRITTEN = -4;
 
+  /** The values that share one block of page IDs. */
+  public static final int BLOCK_VALUES = 16_384;
+
+  public static final int BLOCK_BITS = 8;
+
   /** Values that one transaction may stage; their numbers begin at 0. */
-  public static final int VALUES_MAX = 16_384;
+  public static final int VALUES_MAX = BLOCK_VALUES << BLOCK_BITS;
 
   private ForeignKeys() {}
 }

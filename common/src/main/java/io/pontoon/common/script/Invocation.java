@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.lua.vm.LuaTable;
 import io.pontoon.common.lua.vm.Meter;
 import io.pontoon.common.resp.Args;
@@ -20,6 +21,11 @@ public final class Invocation {
   /** The error of a write command in a script that may only read. */
   public static final String WRITE_REFUSED =
       "ERR Write commands are not allowed from read-only scripts.";
+
+  /** The Lua memory of a script that its group runs in slices. */
+  public static final long SLICED_MEMORY = 64 << 20;
+
+  private static final long ENTRY_MEMORY = 32 << 20;
 
   /** Heap for each argument beside its bytes, about. */
   private static final int ARGUMENT_OVERHEAD = 128;
@@ -41,6 +47,16 @@ public final class Invocation {
     this.firstKey = at + 1;
     this.firstArgument = firstKey + Integer.parseInt(args.text(at));
     this.readOnly = readOnly || hasNoWrites(function);
+  }
+
+  /** The Lua memory of a script in one log entry, if so many of its bytes were uploaded. */
+  public static long entryMemory(long uploaded) {
+    return ENTRY_MEMORY + 2 * uploaded;
+  }
+
+  /** The most Lua memory that it could get if one group had all its keys. */
+  public long memoryInGroup() {
+    return Math.max(SLICED_MEMORY, entryMemory(CommandCodec.sizeBound(args)));
   }
 
   /** The number of its keys and arguments. */

@@ -45,6 +45,9 @@ public final class IndexDefinitions {
   private byte[] catalog = {};
   private Listener listener = isFresh -> {};
 
+  /** No snapshot needs it, because none begins while a transaction is open. */
+  private boolean dropsAtCommit;
+
   public static void bind(Binder binder, CommandTable table) {
     binder.bind(
         table.internal("search_define"),
@@ -128,6 +131,19 @@ public final class IndexDefinitions {
     }
   }
 
+  /** As {@link #dropAll}, for a flush that the group's open transaction may still undo. */
+  public void dropAtCommit() {
+    dropsAtCommit = true;
+  }
+
+  /** Called when the group's open transaction ends. */
+  public void transactionEnded(boolean isCommitted) {
+    if (dropsAtCommit && isCommitted) {
+      dropAll();
+    }
+    dropsAtCommit = false;
+  }
+
   /**
    * Encodes the definitions for snapshots and checksums; empty if none have arrived. The caller
    * must not modify the result.
@@ -138,6 +154,7 @@ public final class IndexDefinitions {
 
   public void read(byte[] value) {
     catalog = value;
+    dropsAtCommit = false;
     listener.changed(false);
   }
 }

@@ -68,9 +68,9 @@ public final class KeyspaceEvents {
   /** Where COPY or MOVE has put the value. */
   private Key destination;
 
-  private KeyspaceEvents(Execution x) {
+  private KeyspaceEvents(Execution x, Effects effects) {
     this.x = x;
-    this.effects = x.spec().effects();
+    this.effects = effects;
   }
 
   /** Carries out a command, and adds its events to those of {@code x}. */
@@ -79,16 +79,25 @@ public final class KeyspaceEvents {
     if (spec.isInternal() || spec.group().equals("scripting")) {
       function.run(x); // the commands that it holds come here themselves
     } else if (spec.isWrite()) {
-      KeyspaceEvents events = new KeyspaceEvents(x);
-      events.before();
-      x.changes.observer = events;
-      function.run(x);
-      x.changes.observer = null;
-      events.after();
+      runAs(x, spec, function);
     } else {
       function.run(x);
       addMisses(x);
     }
+  }
+
+  /** Carries out a write with the events of a client's row, for which an internal row may stand. */
+  public static void runAs(Execution x, CommandSpec row, CommandFunction function) {
+    if (x.changes.eventClasses() == 0) {
+      function.run(x);
+      return;
+    }
+    KeyspaceEvents events = new KeyspaceEvents(x, row.effects());
+    events.before();
+    x.changes.observer = events;
+    function.run(x);
+    x.changes.observer = null;
+    events.after();
   }
 
   private static void addMisses(Execution x) {

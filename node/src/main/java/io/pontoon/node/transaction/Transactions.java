@@ -2,6 +2,7 @@ package io.pontoon.node.transaction;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.run.RecentChanges;
 import java.util.ArrayList;
@@ -56,6 +57,11 @@ public final class Transactions {
     /** The first of the 65,536 ids of pages under which values are staged for this attempt. */
     public long firstStaged() {
       return (loop + number) << STAGED_BITS;
+    }
+
+    /** The first ID of a further block. Blocks differ in their highest bits. */
+    public long firstStaged(int block) {
+      return firstStaged() ^ ((long) block << (Long.SIZE - ForeignKeys.BLOCK_BITS));
     }
 
     @Override
@@ -258,7 +264,9 @@ public final class Transactions {
   /** Whether pages of this id are staged for a part that has not ended. */
   public boolean hasStaged(long pages) {
     for (Id id : parts.keySet()) {
-      if ((id.firstStaged() ^ pages) >>> STAGED_BITS == 0) {
+      if (((id.firstStaged() ^ pages) << ForeignKeys.BLOCK_BITS)
+              >>> (STAGED_BITS + ForeignKeys.BLOCK_BITS)
+          == 0) {
         return true;
       }
     }

@@ -208,6 +208,7 @@ final class RandomTraffic {
         byte[] export = of(TABLE.internal("merge_read"), "tdigest", "EXPORT", key, 1);
         yield of(row, sampler.key("tdigest"), "tdigest", ask(export, 0));
       }
+      case "sort_store" -> of(row, anyKey(), "b", "a");
       case "read_piece" -> of(row, anyKey(), "");
       case "stage", "stage_moved" -> {
         byte[] piece = ask(of(TABLE.internal("read_piece"), anyKey(), ""), 1);

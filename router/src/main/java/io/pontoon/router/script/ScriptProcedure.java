@@ -81,6 +81,12 @@ public final class ScriptProcedure implements Procedure {
 
   private boolean isLarge;
 
+  /**
+   * Lua memory beyond that of a large script, with which it gets as much as in a group. It is taken
+   * from the heap for large commands and replies.
+   */
+  private long borrowed;
+
   /** {@link RunningScripts#ended} when it last found no memory; negative before that. */
   private long endedSeen = -1;
 
@@ -114,9 +120,13 @@ public final class ScriptProcedure implements Procedure {
         running.begin(invocation, caller.permissions().keyspace(), isLarge, caller.now());
     if (permit == null) {
       waitForMemory(planner);
-    } else {
-      planner.onGiveUp(permit::close);
+      return;
+    }
+    planner.onGiveUp(permit::close);
+    if (borrowed == 0 || planner.tryHold(borrowed)) {
       new Pass(planner, permit, result).begin();
+    } else {
+      planner.retry(10 * RETRY_NANOS, TOO_MANY);
     }
   }
 
@@ -179,7 +189,7 @@ public final class ScriptProcedure implements Procedure {
       this.result = result;
       this.plannedBefore = planner.heapBytes();
       this.heldBefore = planner.heldBytes();
-      this.memoryMax = permit.memoryMax();
+      this.memoryMax = permit.memoryMax() + borrowed;
       this.script = start();
       this.lookahead = new Lookahead(planner, this);
     }
@@ -282,13 +292,15 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private void outOfMemory() {
-      if (beganLarge) {
+      long missing = invocation.memoryInGroup() - memoryMax;
+      if (beganLarge && (missing <= 0 || !planner.couldHold(missing))) {
         planner.exceeded(
             "ERR the script was stopped at its limit of "
-                + (permit.memoryMax() >> 20)
+                + (memoryMax >> 20)
                 + " MiB of memory; not executed");
       } else {
         isLarge = true;
+        borrowed = beganLarge ? missing : 0;
         planner.restartDeadline();
         planner.retry(0, TOO_MANY);
       }

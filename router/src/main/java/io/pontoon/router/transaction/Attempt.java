@@ -11,6 +11,7 @@ import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
+import io.pontoon.router.transaction.transfer.Transfer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -304,20 +305,25 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     return endings.name(round.number()).bytes(0);
   }
 
-  /** Has a group that holds keys for this attempt keep a piece of a value. */
-  public final void stage(int group, CommandSpec row, Args piece, Consumer<byte[]> then) {
-    GroupLink link = context.link(group);
-    Consumer<byte[]> staged =
-        reply -> {
-          if (reply[0] == '+') {
-            then.accept(reply);
-          } else {
-            refused(group, Refusal.ENDED);
-          }
-        };
-    if (link == null
-        || !context.send(link, row, false, piece, answer(group, staged, this::failed))) {
-      fail(Failure.busy(group));
+  /** Has groups that hold keys for this attempt keep pieces; {@code then} takes the last reply. */
+  public final void stage(CommandSpec row, Transfer.Stage step, Consumer<byte[]> then) {
+    int[] awaited = {step.pieces().size()};
+    for (Transfer.Piece piece : step.pieces()) {
+      int group = piece.group();
+      GroupLink link = context.link(group);
+      Consumer<byte[]> staged =
+          reply -> {
+            if (reply[0] != '+') {
+              refused(group, Refusal.ENDED);
+            } else if (--awaited[0] == 0) {
+              then.accept(reply);
+            }
+          };
+      if (link == null
+          || !context.send(link, row, false, piece.args(), answer(group, staged, this::failed))) {
+        fail(Failure.busy(group));
+        return;
+      }
     }
   }
 

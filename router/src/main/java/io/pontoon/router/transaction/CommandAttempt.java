@@ -193,8 +193,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
         account.reuseReservation();
         evaluate(round.groups().getFirst(), first.session.resp3(), command, this::resume);
       }
-      case Transfer.Stage(int group, Args piece) ->
-          stage(group, context.rows.stageFor(parts), piece, this::resume);
+      case Transfer.Stage pieces -> stage(context.rows.stageFor(parts), pieces, this::resume);
     }
   }
 

@@ -108,6 +108,10 @@ public record Plan(
 
   private static RouterConfig router(List<NodeAddress> nodes, SimRandom chance, Settings settings) {
     RouterConfig router = RouterConfig.defaults().with(RouterConfig.CLUSTER_NODES, nodes);
+    // With the smallest pieces, values of 4 KiB take the paths of those above 16 MiB.
+    if (!settings.faults().contains(FaultKind.UPGRADE) && chance.stream("pieces").chance(0.25)) {
+      router = router.with(RouterConfig.PIECE_BYTES, 256L);
+    }
     int deadline = (int) chance.magnitude(200, 5_000);
     boolean faultless = settings.faults().isEmpty() && settings.pipelines() != ConnectionOrder.NONE;
     // A query that fails is a finding only if its deadline outlasts an election.
@@ -180,6 +184,11 @@ public record Plan(
         && faults.stream().allMatch(fault -> causesNoErrors(fault.kind()))
         && routerConfig.get(RouterConfig.DEADLINE)
             >= RouterConfig.defaults().get(RouterConfig.DEADLINE);
+  }
+
+  public boolean hasSmallPieces() {
+    return routerConfig.get(RouterConfig.PIECE_BYTES)
+        < RouterConfig.defaults().get(RouterConfig.PIECE_BYTES);
   }
 
   /** Whether no command may fail: there are no faults, and routers have the default deadline. */

@@ -30,7 +30,7 @@ final class LargeValuesOverGroupsTest {
   private static final int BYTES = 17 << 20;
 
   @ParameterizedTest
-  @EnumSource(names = {"ALONE", "RELAXED", "MULTI_AFTER_WRITES", "SCRIPT"})
+  @EnumSource(names = {"ALONE", "RELAXED", "MULTI_AFTER_WRITES", "MULTI_AFTER_FLUSH", "SCRIPT"})
   void sixGroupsGiveTheResultsOfOne(Form form) {
     try (TestCluster six = start(6);
         TestCluster one = start(1)) {

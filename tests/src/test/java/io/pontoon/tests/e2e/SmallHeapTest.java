@@ -10,6 +10,7 @@ import io.pontoon.tests.harness.TestCluster;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,6 +59,27 @@ class SmallHeapTest {
           }
         }
         assertEquals(elements, client.ask("ZUNIONSTORE", "copy", "1", "zset").number());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  /** The router's own share for a script is 16 MiB, and a group would give it 64 MiB. */
+  @Test
+  void aScriptOverGroupsGetsTheLuaMemoryOfOneGroup() {
+    String script =
+        "local t = {} for i = 1, ARGV[1] do redis.call('INCR', 'key' .. i)"
+            + " t[i] = string.rep('x', 1000000 + i) end return #t";
+    try (TestCluster cluster = TestCluster.configured(1, 2)) {
+      cluster.restart("node1", command -> withHeap(256, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(256, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        assertEquals(50, client.ask("EVAL", script, "0", "50").number());
+        assertEquals(
+            "ERR the script was stopped at its limit of 64 MiB of memory; not executed",
+            client.call("EVAL", script, "0", "100").text());
+        assertEquals("1", client.ask("GET", "key1").text());
       }
       cluster.assertNoDeaths();
     }

@@ -42,8 +42,6 @@ final class AppliedScript {
   private static final long STEPS_OF_CALL = 100;
   private static final long STEPS_OF_ELEMENT = 10;
   private static final int BYTES_OF_STEP = 16;
-  private static final long MEMORY = 32 << 20;
-  private static final long MEMORY_SLICED = 64 << 20;
 
   /** With fewer steps spent on keys, a script that exceeds its budget is cheaper in a router. */
   private static final long KEY_STEPS_SLICED = 10_000;
@@ -145,7 +143,7 @@ final class AppliedScript {
     }
     run =
         invocation.start(
-            sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED,
+            sliced == null ? Invocation.entryMemory(uploaded) : Invocation.SLICED_MEMORY,
             random.nextLong(),
             x.settings().followsRedis8(),
             x.settings().redisVersion());

@@ -85,6 +85,7 @@ final class OpenTransaction implements Transactions.Open {
     x.transactions.open(null);
     x.announce(commit ? 0 : x.keyspace.journals().suspendedBytes());
     x.keyspace.journals().endSuspended(commit);
+    x.settings().indexes().transactionEnded(commit);
     if (commit) {
       x.events.addAll(open.notices);
       x.watches.committed(open.changedWatched);

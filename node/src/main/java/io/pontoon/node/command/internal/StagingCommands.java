@@ -129,7 +129,8 @@ public final class StagingCommands {
 
   private static long firstId(Args args, int value) {
     require(value >= 0 && value < ForeignKeys.VALUES_MAX);
-    return PreparedTransactions.id(args).firstStaged() + (long) StagedValues.IDS * value;
+    return PreparedTransactions.id(args).firstStaged(value / ForeignKeys.BLOCK_VALUES)
+        + (long) StagedValues.IDS * (value % ForeignKeys.BLOCK_VALUES);
   }
 
   /**

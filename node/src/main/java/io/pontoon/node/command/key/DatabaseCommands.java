@@ -92,6 +92,8 @@ public final class DatabaseCommands {
     }
     if (!x.keyspace.journals().isUndoable()) {
       x.settings().indexes().dropAll();
+    } else if (x.keyspace.journals().spansEntries()) {
+      x.settings().indexes().dropAtCommit();
     }
   }
 

@@ -2,19 +2,20 @@ package io.pontoon.node.command.key;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.SortElement;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.KeyspaceEvents;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 
@@ -25,9 +26,6 @@ import java.util.function.ObjIntConsumer;
 public final class SortCommand {
   /** What an element that waits for its place takes on the heap beside its bytes. */
   private static final int OVERHEAD = 80;
-
-  /** {@code text} and {@code weight}: what it is compared by; null when BY leads to nothing. */
-  private record Element(byte[] value, byte[] text, double weight) {}
 
   private final Execution x;
   private final boolean onlyReads;
@@ -48,9 +46,25 @@ public final class SortCommand {
     this.onlyReads = onlyReads;
   }
 
-  public static void bind(Binder binder) {
+  public static void bind(Binder binder, CommandTable table) {
+    CommandSpec sort = table.find("sort");
+    binder.bind(
+        table.internal("sort_store"),
+        x -> KeyspaceEvents.runAs(x, sort, _ -> new SortCommand(x, false).storeArguments()));
     binder.bind("sort", x -> new SortCommand(x, false).run());
     binder.bind("sort_ro", x -> new SortCommand(x, true).run());
+  }
+
+  /** Takes a destination, and the result of a SORT that a router has executed. */
+  private void storeArguments() {
+    destination = 0;
+    List<byte[]> values = new ArrayList<>();
+    for (int i = 1; i < x.args.count(); i++) {
+      if (!add(values, x.args.bytes(i))) {
+        return;
+      }
+    }
+    store(values);
   }
 
   private void run() {
@@ -128,7 +142,7 @@ public final class SortCommand {
     }
     if (isBy) {
       by = pattern;
-      keepsOrder |= !pattern.hasStar;
+      keepsOrder |= !pattern.hasStar();
     } else {
       gets.add(pattern);
     }
@@ -203,7 +217,7 @@ public final class SortCommand {
     if (all == null) {
       return null;
     }
-    List<Element> elements = new ArrayList<>(all.size());
+    List<SortElement> elements = new ArrayList<>(all.size());
     boolean allNumbers = true;
     for (byte[] value : all) {
       byte[] text = by == null ? value : by.read(value);
@@ -211,36 +225,18 @@ public final class SortCommand {
         return null;
       }
       x.spend(Work.STEPS_OF_ELEMENT + (byBytes || text == null ? 0 : text.length));
-      double weight = byBytes || text == null ? 0 : Doubles.parseWeight(text);
-      // With STORE subnormal numbers pass, unlike in Redis: logs that hold such a command must
-      // replay to the same list.
-      allNumbers &= !Double.isNaN(weight) && (destination >= 0 || !Doubles.isSubnormal(weight));
-      elements.add(new Element(value, text, weight));
+      elements.add(SortElement.of(value, text, byBytes));
+      allNumbers &= elements.getLast().hasWeight(destination >= 0);
     }
     if (!allNumbers) {
-      x.reply.error("ERR One or more scores can't be converted into double");
+      x.reply.error(SortElement.NOT_A_NUMBER);
       return null;
     }
-    Comparator<Element> order = byBytes ? SortCommand::compareTexts : SortCommand::compareWeights;
     x.spend(Work.ofSorting(elements.size()) + taken);
-    elements.sort(x.keyspace.effort().reporting(isDescending ? order.reversed() : order));
+    elements.sort(x.keyspace.effort().reporting(SortElement.order(byBytes, isDescending)));
     all.clear();
-    elements.forEach(element -> all.add(element.value));
+    elements.forEach(element -> all.add(element.value()));
     return all;
-  }
-
-  private static int compareTexts(Element one, Element other) {
-    if (one.text == null || other.text == null) {
-      return Boolean.compare(one.text != null, other.text != null);
-    }
-    return Arrays.compareUnsigned(one.text, other.text);
-  }
-
-  /** 0 and -0 are the same. */
-  private static int compareWeights(Element one, Element other) {
-    return one.weight < other.weight
-        ? -1
-        : one.weight > other.weight ? 1 : Arrays.compareUnsigned(one.value, other.value);
   }
 
   private void reply(List<byte[]> result) {

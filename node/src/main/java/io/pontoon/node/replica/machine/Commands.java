@@ -98,7 +98,7 @@ public final class Commands implements CommandRunner {
     DataTypes.modules().forEach(type -> type.bind(binder));
     KeyCommands.bind(binder);
     DatabaseCommands.bind(binder, table);
-    SortCommand.bind(binder);
+    SortCommand.bind(binder, table);
     NameCommands.bind(binder);
     ExpiryCommands.bind(binder);
     ScanCommands.bind(binder);

@@ -50,6 +50,7 @@ public final class HandedOver implements TransactionCoordinator.Planning {
         new PlannedTransaction(
             command.session(), command.spec(), args, procedure, new Sink(command.sink(), isBlock));
     transaction.number(numbered);
+    transaction.handedOver();
     if (isBlock && args.length(0) > 0) {
       transaction.watch(ByteBuffer.wrap(args.bytes(0)).getLong(), compound.watched(args));
     }

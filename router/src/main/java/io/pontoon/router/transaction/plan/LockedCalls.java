@@ -1,6 +1,7 @@
 package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.UploadHeader;
@@ -54,9 +55,8 @@ final class LockedCalls {
     this.wholeMax = context.loop.clusterClient().large().wholeMax();
   }
 
-  /** A flush or swap waits for the commit, so no later call can be executed in a chunk. */
   boolean arePossible() {
-    return planner.clusterVersion() >= ClusterVersion.LOCKED_TRIALS && !plan.writesAllKeys();
+    return planner.clusterVersion() >= ClusterVersion.LOCKED_TRIALS;
   }
 
   /** Whether calls with so many bytes must be answered here. */
@@ -96,6 +96,10 @@ final class LockedCalls {
    * and does nothing, if the command cannot be executed in that way.
    */
   boolean transfer(CommandSpec spec, int flags, Args args, Consumer<byte[]> then) {
+    if (SortSyntax.hasPatterns(spec, args)) {
+      new RouterSort(planner, rows.table(), spec, flags, args, then).run();
+      return true;
+    }
     TransactionParts parts = planner.split(spec, flags, args);
     if (TransactionParts.canBeVetoed(spec) || parts.splitPairs(spec, args)) {
       finish(spec, parts, flags, reply -> reply[0] == '-' || reply[1] == '0', then);
@@ -120,6 +124,7 @@ final class LockedCalls {
     private final int flags;
     private final long heldBefore;
     private final Consumer<byte[]> then;
+    private long askedAt;
 
     Staging(
         CommandSpec spec,
@@ -137,6 +142,7 @@ final class LockedCalls {
     }
 
     void ask() {
+      askedAt = attempt.lockTimer().progressedAt();
       if (planner.holdOnly(heldBefore)) { // The previous piece is no longer needed.
         tryParts(parts, callsOf(parts, flags), this::answered);
       }
@@ -154,11 +160,22 @@ final class LockedCalls {
     private void take(Transfer.Step step) {
       switch (step) {
         case Transfer.AskAgain _ -> ask();
-        case Transfer.Stage(int group, Args piece) ->
-            attempt.stage(group, rows.stageFor(parts), piece, reply -> take(steps.resume(reply)));
+        case Transfer.Stage stage ->
+            attempt.stage(
+                rows.stageFor(parts),
+                stage,
+                reply -> {
+                  attempt.lockTimer().copied(askedAt);
+                  take(steps.resume(reply));
+                });
         case Transfer.Decided _ -> {
           staged = steps.valuesEnd();
-          finish(spec, parts, flags, reply -> reply[0] == '-', then);
+          if (steps.isCertainRename() && attempt.mayAssume(rows.withStaged())) {
+            // A trial would copy a long string twice in each group, and again to undo that.
+            execute(callsOf(parts, flags).values(), () -> then.accept(Planner.OK));
+          } else {
+            finish(spec, parts, flags, reply -> reply[0] == '-', then);
+          }
         }
         case Transfer.NeedsKeys _, Transfer.Evaluate _ ->
             throw new IllegalStateException("staging fetches no values");
@@ -256,7 +273,7 @@ final class LockedCalls {
   }
 
   /** Executes the writes among these tried calls. Reads need no check, as their keys are locked. */
-  private void execute(Collection<List<Call>> calls, Runnable then) {
+  void execute(Collection<List<Call>> calls, Runnable then) {
     for (List<Call> its : calls) {
       for (Call call : its) {
         if (call.spec.isWrite()) {

@@ -167,8 +167,11 @@ final class Plan {
   private boolean endsChunk;
   private boolean writes;
 
-  /** Whether a write concerns all keys, so that every value depends on it. */
+  /** Whether a write of this chunk concerns all keys, so that every value depends on it. */
   private boolean writesAllKeys;
+
+  /** Whether an earlier chunk had such a write. */
+  private boolean wroteAllKeys;
 
   Plan(OwnWrites ownWrites, ListedKeys listed, boolean hasLiterals, boolean isLocked) {
     this.listed = listed;
@@ -272,13 +275,16 @@ final class Plan {
     return !isLocked || spec.isWrite() || spec.changesReadKeys();
   }
 
-  /** Whether the groups should execute its calls now. A flush of all keys waits for the commit. */
+  /**
+   * Whether the groups should execute its calls now. A flush or swap waits for the commit unless
+   * its chunk is ended, because the groups must keep all that it removes.
+   */
   boolean isChunkFull() {
-    return !writesAllKeys
-        && (endsChunk
-            || calls >= CHUNK_CALLS
-            || bytes >= CHUNK_BYTES
-            || repeats >= CHUNK_REPEATS && lastRepeats >= TRIAL_REPEATS);
+    return endsChunk
+        || !writesAllKeys
+            && (calls >= CHUNK_CALLS
+                || bytes >= CHUNK_BYTES
+                || repeats >= CHUNK_REPEATS && lastRepeats >= TRIAL_REPEATS);
   }
 
   /** The groups have executed its calls, and later trials see what they did. */
@@ -291,6 +297,8 @@ final class Plan {
     groups.values().forEach(group -> group.calls.clear());
     eventOrder.clear();
     endsChunk = false;
+    wroteAllKeys |= writesAllKeys;
+    writesAllKeys = false;
     calls = 0;
     bytes = 0;
     repeats = 0;
@@ -360,12 +368,12 @@ final class Plan {
   }
 
   boolean writesAllKeys() {
-    return writesAllKeys;
+    return writesAllKeys || wroteAllKeys;
   }
 
   /** A trial of a command on all keys follows, which would repeat all writes of this chunk. */
   void beforeTrialOfAllKeys() {
-    endsChunk = calls >= CALLS_BEFORE_ALL_KEYS;
+    endsChunk = !writesAllKeys && calls >= CALLS_BEFORE_ALL_KEYS;
   }
 
   /** The reply to a read, if the same read or the last write to its key tells it; else null. */

@@ -49,9 +49,6 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** Groups abort a transaction that has sent no part for ten seconds. */
   private static final long RENEWAL_NANOS = 2_000_000_000;
 
-  /** A procedure may hold keys for so many times the deadline. */
-  private static final int DEADLINES_LOCKED_MAX = 12;
-
   /**
    * By so much the groups' clocks and the delays of trials may differ and still show one instant.
    */
@@ -118,12 +115,10 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** The last reply to a part that was not empty, as only that of a slice is. */
   private byte[] sliceReply;
 
-  /** Monotonic nanoseconds, as the next one. */
+  /** When the locks were last renewed, in monotonic nanoseconds. */
   private long lockedAt;
 
-  private long progressedAt;
-  private boolean isTimed;
-  private final Timer lockTimer = new Timer();
+  private final LockTimer lockTimer;
 
   PlannedAttempt(
       TransactionCoordinator coordinator,
@@ -131,6 +126,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
       PlannedBatch history) {
     super(coordinator.endings(), batch);
     this.history = history;
+    this.lockTimer = new LockTimer(context.loop);
     this.routes = context.routes();
     account.copies(REPLY_COPIES);
 
@@ -163,6 +159,10 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** Whether groups execute chunks and slices, and return several replies of a trial. */
   boolean mayStream() {
     return routes.map().version() >= ClusterVersion.LONG_SCRIPTS;
+  }
+
+  boolean isHandedOver() {
+    return first.isHandedOver;
   }
 
   boolean locksAll() {
@@ -283,9 +283,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
         () -> {
           lockedAt = context.loop.now();
           progressed();
-          if (round.holdsKeys() && !isTimed) {
-            isTimed = true;
-            limitLocks(lockedAt);
+          if (round.holdsKeys()) {
+            lockTimer.start(this);
           }
           then.run();
         });
@@ -312,7 +311,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** Whether the plan is long, or its locks must be renewed. */
   boolean isChunkDue() {
     return plan.isChunkFull() && mayStream()
-        || isTimed && context.loop.now() - lockedAt > RENEWAL_NANOS;
+        || lockTimer.isStarted() && context.loop.now() - lockedAt > RENEWAL_NANOS;
   }
 
   /** Renews the locks, and has the groups execute the calls so far if they fill a chunk. */
@@ -454,52 +453,20 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** The procedure has run, or got a reply. */
   @Override
   protected void progressed() {
-    progressedAt = context.loop.now();
+    lockTimer.progressed();
   }
 
-  /**
-   * A procedure keeps its locks while it runs. If a group leaves it waiting, those who wait for the
-   * locks must get them before their own deadlines.
-   */
-  private void limitLocks(long since) {
-    long deadline = context.loop.clusterClient().deadline();
-    long now = context.loop.now();
-    if (isOver() || round.isPreparing()) {
-      return;
-    }
-    if (now - since > DEADLINES_LOCKED_MAX * deadline) {
-      fail(
-          Failure.of(
-              "ERR the script was stopped after holding its keys for "
-                  + DEADLINES_LOCKED_MAX
-                  + " times router.deadline; not executed"));
-    } else if (now - progressedAt >= deadline / 2) {
-      retry(
-          0,
-          Failure.of(
-              "BUSY the script has held its keys and waited for a group for half of"
-                  + " router.deadline; not executed"));
-    } else {
-      lockTimer.action = () -> limitLocks(since);
-      context.loop.later(progressedAt + deadline / 2 - now, lockTimer);
-    }
+  LockTimer lockTimer() {
+    return lockTimer;
   }
 
-  /** Lets a finished attempt be collected, with its replies, before its timer is due. */
-  private static final class Timer implements Runnable {
-    private Runnable action;
-
-    @Override
-    public void run() {
-      if (action != null) {
-        action.run();
-      }
-    }
+  boolean isPlanning() {
+    return !isOver() && !round.isPreparing();
   }
 
   @Override
   public void onOver() {
-    lockTimer.action = null;
+    lockTimer.stop();
   }
 
   /** Runs the procedures from this one on. */
@@ -684,7 +651,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   @Override
   protected void aborted() {
     if (isLong || hasChunks || history.expectsChunks()) {
-      history.worked(progressedAt - began);
+      history.worked(lockTimer.progressedAt() - began);
     }
     onGiveUp.run();
     afterAbort.forEach(Runnable::run);

@@ -34,6 +34,9 @@ public final class PlannedTransaction extends QueuedTransaction<PlannedTransacti
   /** Null when the write has no number. */
   NumberedWrite numbered;
 
+  /** See {@link #handedOver}. */
+  boolean isHandedOver;
+
   /** What the procedure has answered in the current attempt. */
   byte[] reply;
 
@@ -80,6 +83,11 @@ public final class PlannedTransaction extends QueuedTransaction<PlannedTransacti
     used.forEach(key -> keys.put(key, true));
     bytes = Math.max(bytes, used.stream().mapToInt(ByteBuffer::remaining).sum());
     return true;
+  }
+
+  /** It began as an ordinary transaction, so its flushes must work on groups of any size. */
+  public void handedOver() {
+    isHandedOver = true;
   }
 
   /** The client's session keeps its reply. */

@@ -6,7 +6,6 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.SortSyntax;
-import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.Signal;
@@ -26,7 +25,6 @@ import io.pontoon.router.transaction.TransactionContext;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import io.pontoon.router.transaction.transfer.Transfer;
 import io.pontoon.router.transaction.transfer.TransferChooser;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,18 +42,10 @@ import java.util.function.Consumer;
  * by one loop.
  */
 public final class Planner {
-  private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+  static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
   /** In place of a reply that is too long to be remembered. */
   private static final byte[] NO_VALUE = "$-1\r\n".getBytes(StandardCharsets.US_ASCII);
-
-  /**
-   * After so many writes to a small value, trials begin with the value instead of repeating them.
-   */
-  private static final int CHECKPOINT_WRITES = 128;
-
-  /** A value is small with so many bytes for each of these writes. */
-  private static final int CHECKPOINT_BYTES = 64;
 
   private static final int GUESSED_BYTES_MAX = 4096;
 
@@ -63,6 +53,7 @@ public final class Planner {
   private final PlannedAttempt attempt;
   private final Plan plan;
   private final LockedCalls locked;
+  private final Checkpoints checkpoints;
   private final RouteTable routes;
   private final KeyCursor cursor = new KeyCursor();
   private final SplittableRandom seeds;
@@ -75,6 +66,7 @@ public final class Planner {
     this.attempt = attempt;
     this.plan = plan;
     this.locked = new LockedCalls(this, attempt, plan, context);
+    this.checkpoints = new Checkpoints(attempt, plan, context.rows);
     this.routes = routes;
     this.seeds = new SplittableRandom(context.randomness.nextLong());
   }
@@ -137,6 +129,16 @@ public final class Planner {
       attempt.sendChunk(() -> callAsNamed(spec, flags, args, isReplyUsed, then));
     } else if (inOneGroup(spec, flags, args) instanceof Call call) {
       callInOneGroup(call, isReplyUsed, then);
+    } else if (spec.isOfAllKeys()
+        && spec.isWrite()
+        && attempt.isHandedOver()
+        && maySkipTrial(spec)) {
+      // Each later trial would repeat a flush, which groups refuse if they are large.
+      finish(
+          split(spec, flags, args),
+          flags,
+          OK,
+          reply -> locked.execute(List.of(), () -> then.accept(reply)));
     } else if (spec.isOfAllKeys()) {
       callInParts(
           spec,
@@ -186,7 +188,7 @@ public final class Planner {
     } else if (reply != null) {
       then.accept(reply);
     } else {
-      checkpoint(call, () -> tryOne(call, then));
+      checkpoints.before(call, () -> tryOne(call, then));
     }
   }
 
@@ -462,6 +464,16 @@ public final class Planner {
     return attempt.holdOnly(heap);
   }
 
+  /** Adds to {@link #heldBytes} if the router has room now, and returns whether it had. */
+  public boolean tryHold(long more) {
+    return attempt.account().resize(heldBytes() + more) == null;
+  }
+
+  /** Whether {@link #tryHold} would succeed in an idle router. */
+  public boolean couldHold(long more) {
+    return context.loop.clusterClient().large().couldTake(heldBytes() + more);
+  }
+
   /** Whether the router could hold so many more bytes for the run now. */
   public boolean mayHold(long bytes) {
     return context.loop.clusterClient().large().mayPark(bytes);
@@ -631,7 +643,7 @@ public final class Planner {
       Call call = calls.next();
       byte[] cached = knownReply(call);
       if (cached == null) {
-        checkpoint(
+        checkpoints.before(
             call,
             () ->
                 tryOne(
@@ -668,66 +680,5 @@ public final class Planner {
           replied(call, reply);
           then.accept(reply);
         });
-  }
-
-  /**
-   * Keeps a long loop over one small value from taking time by the square of its length, where
-   * chunks cannot.
-   */
-  private void checkpoint(Call call, Runnable then) {
-    List<Call> writes = attempt.mayStream() ? List.of() : plan.writesBefore(call);
-    if (writes.size() < CHECKPOINT_WRITES
-        || Integer.bitCount(writes.size() / 2) > 1
-        || !writes.stream().allMatch(each -> isOfSameKey(each, call))) {
-      then.run();
-      return;
-    }
-    byte[] key = call.args.bytes(0);
-    byte[] usage = "USAGE".getBytes(StandardCharsets.US_ASCII);
-    peek(
-        writes,
-        context.rows.memoryUsage(),
-        List.of(usage, key),
-        size -> {
-          if (size[0] != ':'
-              || ReplyScan.number(size, 0) > (long) CHECKPOINT_BYTES * writes.size()) {
-            then.run();
-            return;
-          }
-          peek(
-              writes,
-              context.rows.fetch(),
-              List.of(key),
-              fetched -> {
-                if (fetched[0] == '*') {
-                  ByteBuffer value = ReplyScan.strings(fetched, 0).getFirst();
-                  Args args =
-                      Args.of(
-                          List.of(
-                              key, Arrays.copyOfRange(fetched, value.position(), value.limit())));
-                  plan.checkpoint(
-                      new Call(call.group, context.rows.assign(), call.flags, args, call.seed));
-                }
-                then.run();
-              });
-        });
-  }
-
-  /** Whether a write concerns the call's only key, in its database, and no other. */
-  private static boolean isOfSameKey(Call write, Call call) {
-    return call.keys.size() == 1
-        && call.spec.firstKey() == 1
-        && write.keys.equals(call.keys)
-        && !write.spec.has(Trait.TO_OTHER_DATABASE)
-        && Arrays.equals(write.args.bytes(0), call.args.bytes(0));
-  }
-
-  /** A trial of a read that is no part of the plan. */
-  private void peek(
-      List<Call> writes, CommandSpec read, List<byte[]> words, Consumer<byte[]> then) {
-    int group = writes.getFirst().group;
-    List<Call> calls = new ArrayList<>(writes);
-    calls.add(new Call(group, read, 0, Args.of(words), 0));
-    attempt.trial(group, calls, false, then);
   }
 }

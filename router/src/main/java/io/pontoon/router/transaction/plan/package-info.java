@@ -57,7 +57,11 @@
  * <p>If a call's values prove too large to fetch, the procedure runs again, and {@code LockedCalls}
  * stages them. Its trials go through the log and lock their keys; so do those of calls whose
  * arguments must be uploaded. An ordinary transaction stages only values that it has not changed,
- * and is otherwise {@code HandedOver} to the planner.
+ * and is otherwise {@code HandedOver} to the planner. A SORT with patterns stages nothing: {@code
+ * RouterSort} reads just the strings and fields that it needs.
+ *
+ * <p>A locked trial follows a chunk with all earlier writes. Only then is a flush or swap executed
+ * before the commit.
  *
  * <p>Rejected: moving the slots into one group. A slot can be far larger than the value, and the
  * command would depend on the controller and on rebalancing.

@@ -9,6 +9,7 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.scatter.Part;
 import io.pontoon.router.scatter.TransactionParts;
 import java.nio.ByteBuffer;
@@ -33,9 +34,13 @@ import java.util.stream.IntStream;
  * One attempt of commands whose values are too large to be fetched whole: RENAME, COPY, those that
  * store a result, those that compute one, and transactions with these. While the groups hold the
  * keys, each source goes piece by piece to the group that is to carry out its command. The router
- * has one piece at a time.
+ * has one piece at a time, or several small values.
  */
 public final class StagingPlan implements Transfer {
+  /** Small values travel together, up to so many and so many bytes. */
+  private static final int ROUND_VALUES = 256;
+
+  private static final int ROUND_BYTES = 512 << 10;
 
   /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
   private record Command(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
@@ -55,8 +60,8 @@ public final class StagingPlan implements Transfer {
   /** {@code index}: among the arguments of its command. */
   private record Key(int index, ByteBuffer name, Part part, boolean isWritten) {}
 
-  /** A value that goes into the slot of another key. */
-  private record Move(int number, Key source, Key anchor) {}
+  /** A value that goes into the slot of another key; its next piece begins at {@code position}. */
+  private record Move(int number, Key source, Key anchor, ByteBuffer position) {}
 
   private final TransferRows rows;
   private final Supplier<byte[]> transactionId;
@@ -74,8 +79,8 @@ public final class StagingPlan implements Transfer {
   /** Of the attempt, as groups know it; null until the sizes are known. */
   private byte[] id;
 
-  /** Where the next piece of the first transfer begins. */
-  private byte[] position = {};
+  /** The transfers whose next pieces the parts ask for. */
+  private final List<Move> asked = new ArrayList<>();
 
   /** The number of the next value that is staged. */
   private int nextValue;
@@ -158,7 +163,8 @@ public final class StagingPlan implements Transfer {
       }
       step.written().forEach(key -> changed.add(key.name));
     }
-    return values <= ForeignKeys.VALUES_MAX;
+    boolean hasBlocks = parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS;
+    return values <= (hasBlocks ? ForeignKeys.VALUES_MAX : ForeignKeys.BLOCK_VALUES);
   }
 
   /** Whether it is a SORT that may read keys which it does not name. */
@@ -170,6 +176,14 @@ public final class StagingPlan implements Transfer {
   /** The number behind that of the last value that this plan stages. */
   public int valuesEnd() {
     return nextValue;
+  }
+
+  /** Whether the only command is a RENAME whose source exists, so that it will succeed. */
+  public boolean isCertainRename() {
+    Command only = steps.getFirst();
+    return steps.size() == 1
+        && only.spec.across() == Across.RENAME
+        && sizes.get(only.keys.getFirst().name) > 0;
   }
 
   /** Has the groups hold all keys, and tell their sizes. */
@@ -196,7 +210,7 @@ public final class StagingPlan implements Transfer {
   @Override
   public Step next() {
     if (isStreaming()) {
-      return takePiece();
+      return takePieces();
     }
     begin();
     return askPiece();
@@ -258,7 +272,7 @@ public final class StagingPlan implements Transfer {
     if (sizes.get(source.name) == 0) {
       return ForeignKeys.ABSENT;
     }
-    transfers.add(new Move(nextValue++, source, anchor));
+    transfers.add(new Move(nextValue++, source, anchor, ByteBuffer.allocate(0)));
     return transfers.getLast().number;
   }
 
@@ -290,27 +304,38 @@ public final class StagingPlan implements Transfer {
       commands.forEach(Runnable::run);
       return new Decided(null);
     }
-    Key source = transfers.getFirst().source;
-    parts.add(rows.readPiece(), args(source.name.array(), position), source.part);
+    long bytes = 0;
+    do {
+      Move move = transfers.removeFirst();
+      asked.add(move);
+      bytes += sizes.get(move.source.name);
+      parts.add(
+          rows.readPiece(), args(move.source.name.array(), bytes(move.position)), move.source.part);
+    } while (!transfers.isEmpty()
+        && asked.size() < ROUND_VALUES
+        && bytes + sizes.get(transfers.getFirst().source.name) <= ROUND_BYTES);
     return new AskAgain();
   }
 
-  /** The piece that was asked for. */
-  private Step takePiece() {
-    Move transfer = transfers.getFirst();
-    byte[] replies = transfer.source.part.replies;
-    List<ByteBuffer> reply = ReplyScan.strings(replies, ReplyScan.afterLine(replies, 0));
-    position = bytes(reply.getFirst());
-    if (position.length == 0) {
-      transfers.removeFirst();
+  /** The pieces that were asked for. */
+  private Step takePieces() {
+    parts.replies().begin();
+    List<Piece> pieces = new ArrayList<>();
+    for (Move move : asked) {
+      List<ByteBuffer> reply = ReplyScan.strings(move.source.part.next(), 0);
+      if (reply.getFirst().hasRemaining()) {
+        ByteBuffer next = ByteBuffer.wrap(bytes(reply.getFirst()));
+        transfers.addFirst(new Move(move.number, move.source, move.anchor, next));
+      }
+      // A run of absent pages leaves only the checksum, which groups refuse.
+      if (reply.getLast().remaining() > Integer.BYTES) {
+        byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(move.number).array();
+        Args piece = args(id, move.anchor.name.array(), number, bytes(reply.getLast()));
+        pieces.add(new Piece(move.anchor.part.group, piece));
+      }
     }
-    if (reply.getLast().remaining() == Integer.BYTES) {
-      return askPiece(); // A run of absent pages leaves only the checksum, which groups refuse.
-    }
-    byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(transfer.number).array();
-    return new Stage(
-        transfer.anchor.part.group,
-        args(id, transfer.anchor.name.array(), number, bytes(reply.getLast())));
+    asked.clear();
+    return pieces.isEmpty() ? askPiece() : new Stage(pieces);
   }
 
   private static byte[] bytes(ByteBuffer slice) {

@@ -1,6 +1,7 @@
 package io.pontoon.router.transaction.transfer;
 
 import io.pontoon.common.resp.Args;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,10 @@ public interface Transfer {
   /** Have any replica execute the row {@code evaluate}, then call {@link #resume}. */
   record Evaluate(Args command) implements Step {}
 
-  /** Send the row {@code stage} to this group, then call {@link #resume}. */
-  record Stage(int group, Args piece) implements Step {}
+  /** Send each piece to its group with the row {@code stage}, then call {@link #resume} once. */
+  record Stage(List<Piece> pieces) implements Step {}
+
+  record Piece(int group, Args args) {}
 
   /**
    * The parts now hold what is to be executed.

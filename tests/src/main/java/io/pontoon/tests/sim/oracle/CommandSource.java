@@ -90,6 +90,7 @@ final class CommandSource {
   private RoundKeys keys = new RoundKeys("", List.of(), List.of(), List.of());
   private Scope scope = Scope.KEYS;
   private boolean sorts;
+  private boolean growsSortedKeys;
   private double largeShare = LARGE_ROUNDS;
   private boolean isLarge;
 
@@ -132,6 +133,11 @@ final class CommandSource {
     return (row.isWrite() ? 2 : 1)
         * (row.across() != Across.NONE || row.route() == CommandSpec.Route.SPLIT_KEYS ? 2 : 1)
         * (row.has(CommandSpec.Flag.BLOCKING) ? 2 : 1);
+  }
+
+  /** Sets whether a sorted key may be so large that a router with small pieces sorts it itself. */
+  void growSortedKeys(boolean grows) {
+    growsSortedKeys = grows;
   }
 
   /** Makes all later rounds copy large, paged values. */
@@ -229,6 +235,8 @@ final class CommandSource {
       String tag = random.pick(keys.tags());
       if (isLarge && (i < SOURCES || random.chance(0.3))) {
         calls.addAll(LargeValues.of(type, keys.home(), key, tag, random.chance(trimmedShare)));
+      } else if (sorts && i == 0 && growsSortedKeys && random.chance(0.7)) {
+        calls.addAll(LargeValues.of(type, keys.home(), key, tag, false));
       } else if (!isLarge && (i == 0 || random.chance(type.equals("list") ? 0.4 : 0.8))) {
         calls.addAll(InitialValues.of(type, keys.home(), key, tag));
       }

@@ -83,6 +83,7 @@ public final class CommandWork {
             .mapToObj(i -> new CommandClient(world, FIRST_CLIENT + i))
             .toList();
     this.commands = new CommandSource(random, world.plan().has(FaultKind.CLOCK_JUMP));
+    commands.growSortedKeys(world.plan().hasSmallPieces());
     this.scripts = new Scripts(random);
     this.databases = new Databases(random, isAlone);
     this.excuses = new Excuses(world);

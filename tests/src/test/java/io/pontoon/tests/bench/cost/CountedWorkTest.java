@@ -56,6 +56,7 @@ final class CountedWorkTest {
           internal(
               "it merges with the counted code of the sketches, in slices that a router bounds",
               "merge_read merge_store"),
+          internal("it stores a list with the counted code of SORT", "sort_store"),
           internal(
               "it executes or ends other commands, which count themselves",
               "commit abort resolve release run_upload compute evaluate with_staged"),

@@ -3,6 +3,8 @@ package io.pontoon.tests.sim.large;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.ForeignKeys;
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.node.meta.MapChange;
@@ -11,6 +13,8 @@ import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.Scenario;
 import io.pontoon.tests.sim.SimProcess;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,6 +150,79 @@ final class LargeValuesTest extends Scenario {
     for (int twice = 0; twice < 2; twice++) {
       expect("CLIENT SESSION once FROM 1; " + block, "[:601, +OK]");
     }
+    nothingIsLeft();
+  }
+
+  /** The flush is executed before the copy, so a script that is stopped later must undo it. */
+  @Test
+  void aFlushBeforeALargeCopyDropsKeysAndIndexesOnlyAtTheCommit() {
+    begin(1);
+    expect("FT.CREATE index SCHEMA name TAG; HSET {<t>}old name x", ":1");
+    String script =
+        "EVAL redis.call('FLUSHALL')redis.call('SETRANGE',KEYS[1],600000,'x')"
+            + "redis.call('RENAME',KEYS[1],KEYS[2])local\tt={}"
+            + "while(ARGV[1])do\tt[#t+1]=string.rep('x',4000000+#t)end\treturn(1) 2 <s> <t>";
+    String stopped = call(keyed(script + " grow"));
+    assertTrue(stopped.contains("MiB of memory; not executed"), stopped);
+    expect("FT.SEARCH index @name:{x} LIMIT 0 0", "[:1]");
+    expect("EXISTS <s> <t>", ":0");
+
+    expect(script, ":1");
+    expect("MULTI; STRLEN <t>; DBSIZE; EXEC", "[:600001, :1]");
+    expect("FT._LIST", "[]");
+    for (int group : List.of(1, 2)) {
+      await(
+          "replicas of group " + group + " without the index",
+          () ->
+              world.watch().replicasOf(group).stream()
+                  .map(
+                      replica ->
+                          ((KeyspaceStateMachine) replica.machine()).settings().indexes().write())
+                  .allMatch(catalog -> SearchKey.indexesAt(catalog) == catalog.length));
+    }
+    nothingIsLeft();
+  }
+
+  @Test
+  void aBlockCopiesAValueThatItsSwapHasBrought() {
+    begin(1);
+    expect("SET <t> old; SELECT 1; SETRANGE <s> 600000 x", ":600001");
+    expect(
+        "MULTI; SWAPDB 0 1; RENAME <s> <t>; STRLEN <t>; SELECT 1; GETDEL <t>; EXEC",
+        "[+OK, +OK, :600001, +OK, $old]");
+    nothingIsLeft();
+  }
+
+  @Test
+  void aSortReadsTheFieldsOfThousandsOfHashes() {
+    begin(1);
+    expect(
+        "EVAL for\ti=1,3000\tdo"
+            + "\tredis.call('RPUSH',KEYS[1],i)redis.call('HSET','user'..i,'age',-i,'text',string.rep('x',200))end"
+            + "\treturn(1) 1 <s>",
+        ":1");
+    expect(
+        "SORT <s> BY user*->age LIMIT 1 2 GET # GET user*->age", "[$2999, $-2999, $2998, $-2998]");
+    expect("SORT <s> BY user*->age GET user*->age STORE <t>", ":3000");
+    expect("LRANGE <t> 2998 -1", "[$-2, $-1]");
+  }
+
+  @Tag("long")
+  @Test
+  void aCommandStagesMoreValuesThanOneBlockOfIdsTakes() {
+    begin(1);
+    int sets = ForeignKeys.BLOCK_VALUES + 100;
+    String keys =
+        IntStream.rangeClosed(1, sets).mapToObj(i -> "{<s>}" + i).collect(Collectors.joining(" "));
+    expect(
+        "EVAL for\ti=1,ARGV[1]\tdo\tredis.call('SADD',KEYS[1]..i,string.rep('x',40)..i)end"
+            + "\treturn(1) 1 {<s>} "
+            + sets,
+        ":1");
+    expect("SUNIONSTORE <t> " + keys, ":" + sets);
+    expect(
+        "MULTI; SADD {<s>}1 more; SUNIONSTORE <t> " + keys + "; EXEC", "[:1, :" + (sets + 1) + "]");
+    expect("DEL " + keys, ":" + sets);
     nothingIsLeft();
   }
 

@@ -48,6 +48,11 @@ public final class SeveralKeyCases {
     NUMBERED("CLIENT SESSION $session FROM 1; %s"),
     MULTI("WATCH $a $b $c $x; MULTI; %s; EXEC"),
     MULTI_AFTER_WRITES("MULTI; EXPIRE $a 900; EXPIRE $b 900; %s; DBSIZE; EXEC"),
+    MULTI_AFTER_FLUSH(
+        "MULTI; SELECT 2; FLUSHDB; SELECT 0; EXPIRE $a 900; %s; SELECT 2; FLUSHDB; EXEC"),
+    SCRIPT_AFTER_SWAP(
+        "EVAL redis.call('SWAPDB',0,2)redis.call('SWAPDB',0,2)"
+            + "return{redis.pcall(unpack(ARGV)),redis.call('DBSIZE')} 2 $a $x %s"),
     SCRIPT(
         "EVAL redis.call('EXPIRE',KEYS[1],900)return{redis.pcall(unpack(ARGV)),"
             + "redis.call('EXISTS',KEYS[1],KEYS[2])} 2 $a $x %s");
@@ -59,6 +64,9 @@ public final class SeveralKeyCases {
     }
 
     boolean suits(CommandSpec row) {
+      if (this == MULTI_AFTER_FLUSH && row.changesReadKeys()) {
+        return false; // It can fail in part, as differences.md says.
+      }
       return row.isWrite() ? this != RELAXED : this != NUMBERED;
     }
   }
@@ -119,7 +127,7 @@ public final class SeveralKeyCases {
     prepare("DEL " + String.join(" ", KEYS) + "; SET $word word");
     boolean isSeries = tested.type.equals("series");
     Stream.of("$a", "$b", "$c")
-        .filter(key -> isSeries || tested.command.contains(key))
+        .filter(key -> isSeries || tested.type.equals("names") || tested.command.contains(key))
         .forEach(key -> prepare(filling(tested.type, key)));
     if (isSeries) {
       prepare("TS.CREATERULE $a $b AGGREGATION sum 10");
@@ -151,6 +159,13 @@ public final class SeveralKeyCases {
 
   /** The commands that create a value. The values of the three keys overlap in part. */
   private String filling(String type, String key) {
+    if (type.equals("names")) {
+      return switch (key) {
+        case "$a" -> filling("string", key);
+        case "$b" -> filling("hash", key) + "; HSET $b number -5";
+        default -> "RPUSH $c $b $word $a $y $b";
+      };
+    }
     int first = 2 * KEYS.indexOf(key);
     String commands =
         switch (type) {

@@ -64,9 +64,16 @@ public record NodeVitals(
    * @param full whether the node rejects writes to the groups that it leads
    * @param evictsAnyKey whether it evicts keys at its limit, and so still accepts writes
    * @param shared whether the limit is its share of {@code maxmemory} instead of {@code memory.max}
+   * @param machineFull whether it rejects those writes because its machine or container is full
+   * @param suspendedIndexes the search indexes that its lanes have freed for lack of memory
    */
-  public record Memory(boolean full, boolean evictsAnyKey, boolean shared) {
-    @WhenAbsent public static final Memory NONE = new Memory(false, false, false);
+  public record Memory(
+      boolean full,
+      boolean evictsAnyKey,
+      boolean shared,
+      boolean machineFull,
+      int suspendedIndexes) {
+    @WhenAbsent public static final Memory NONE = new Memory(false, false, false, false, 0);
   }
 
   /**

@@ -143,8 +143,7 @@ public final class Lane implements ReplicaHost {
     this.compaction = new LaneCompaction(this, laneTicker.memory(), snapshots::heldBytes);
     NodeTier tier = parts.memory().tier();
     this.sweep = tier == null ? null : new LaneSweep(this, compaction, tier);
-    this.wait =
-        new LaneWait(pause, laneTicker.handover(), peers, replicas, parts.memory().tier() != null);
+    this.wait = new LaneWait(pause, laneTicker.handover(), peers, replicas);
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);

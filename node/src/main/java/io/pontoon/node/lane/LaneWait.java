@@ -18,17 +18,8 @@ final class LaneWait implements ColdTier.Waiter {
   private final PeerOutbox peers;
   private final LaneReplicas replicas;
 
-  /** A node with tiering waits for its disk, and one without for memory. */
-  private final boolean isTiered;
-
-  LaneWait(
-      LanePause pause,
-      LeaderHandover handover,
-      PeerOutbox peers,
-      LaneReplicas replicas,
-      boolean isTiered) {
+  LaneWait(LanePause pause, LeaderHandover handover, PeerOutbox peers, LaneReplicas replicas) {
     this.replicas = replicas;
-    this.isTiered = isTiered;
     this.pause = pause;
     this.handover = handover;
     this.peers = peers;
@@ -39,17 +30,19 @@ final class LaneWait implements ColdTier.Waiter {
     Tiering tiering = replica.isClosed() ? null : replica.machine().tiering();
     if (tiering != null) {
       tiering.runOn(this);
-    } else if (replica.machine() instanceof KeyspaceStateMachine machine) {
+    }
+    if (replica.machine() instanceof KeyspaceStateMachine machine) {
       machine.keyspace().memory().runOn(this);
     }
   }
 
   @Override
-  public void beginsWait() {
-    pause.waitFor(isTiered, !isTiered);
+  public void beginsWait(ColdTier.Shortage shortage) {
+    boolean isMemory = shortage == ColdTier.Shortage.MEMORY;
+    pause.waitFor(!isMemory, isMemory);
     handover.abdicateAll();
     peers.flush();
-    for (int i = 0; !isTiered && i < replicas.size(); i++) {
+    for (int i = 0; isMemory && i < replicas.size(); i++) {
       if (replicas.at(i).machine() instanceof KeyspaceStateMachine machine) {
         machine.keyspace().memory().releaseRetired();
       }

@@ -15,6 +15,7 @@ import io.pontoon.common.membership.GossipNetwork;
 import io.pontoon.common.membership.Member;
 import io.pontoon.common.metrics.Metrics;
 import io.pontoon.common.metrics.ProcessMemory;
+import io.pontoon.common.metrics.SystemMemory;
 import io.pontoon.common.net.ClusterIdCheck;
 import io.pontoon.common.net.LocalNetwork;
 import io.pontoon.common.net.NettyLoops;
@@ -32,6 +33,7 @@ import io.pontoon.node.server.thread.WalThread;
 import io.pontoon.node.tier.NodeTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -194,6 +196,7 @@ public final class Node implements AutoCloseable {
             ? ProcessMemory::anonymousBytes
             : ProcessMemory::residentBytes,
         ProcessMemory::anonymousBytes,
+        new SystemMemory(Path.of("/"))::freeBytes,
         () -> Math.max(0, heap - Runtime.getRuntime().totalMemory()));
   }
 

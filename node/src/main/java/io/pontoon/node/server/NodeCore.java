@@ -191,7 +191,7 @@ public final class NodeCore {
   }
 
   private KeyspaceStateMachines machines() {
-    return new KeyspaceStateMachines(config).withTier(tier).withGuard(tier == null ? room : null);
+    return new KeyspaceStateMachines(config).withTier(tier).withGuard(room);
   }
 
   private void openReplicas(StartProgress start) throws IOException {

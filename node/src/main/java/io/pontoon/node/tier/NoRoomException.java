@@ -28,14 +28,26 @@ public final class NoRoomException extends IOException {
     this.missingBytes = missingBytes;
   }
 
-  /** The failure of a node without tiering. The log may hold more data than is known so far. */
-  public static NoRoomException inMemory(long machineBytes, long missingBytes) {
+  /**
+   * The failure of a node whose machine is full. The log may hold more data than is known so far.
+   *
+   * @param othersBytes the memory that other programs take; 0 if that is not the cause
+   */
+  public static NoRoomException inMemory(
+      long machineBytes, long othersBytes, long missingBytes, boolean isTiered) {
+    String others =
+        othersBytes == 0 ? "" : ", of which other programs take " + (othersBytes >> 20) + " MiB";
     return new NoRoomException(
         "the data does not fit the "
             + (machineBytes >> 20)
-            + " MiB of this machine or container: about ",
+            + " MiB of this machine or container"
+            + others
+            + ": about ",
         missingBytes,
-        " or more are missing; restart the node with more memory, or with tiering.data-max");
+        " or more are missing; "
+            + (othersBytes == 0 ? "" : "stop other programs, or ")
+            + "restart the node with more memory, or with "
+            + (isTiered ? "a lower memory.max" : "tiering.data-max"));
   }
 
   /** The same failure of a start that has yet to read so many bytes. */

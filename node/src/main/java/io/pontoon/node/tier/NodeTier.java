@@ -151,7 +151,7 @@ public class NodeTier implements ColdTier {
     }
     log.error("a lane waits, and hands its groups to other nodes: {}", full.getMessage());
     waiters.incrementAndGet();
-    waiter.beginsWait();
+    waiter.beginsWait(Shortage.DISK);
     while (!hasRoom(unreportedBytes, fileBytes)) {
       if (isStopping || !files.pause()) {
         throw files.stop(full);

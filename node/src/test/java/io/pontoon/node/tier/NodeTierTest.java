@@ -81,7 +81,7 @@ class NodeTierTest implements Clock, ColdTier.Waiter {
   }
 
   @Override
-  public void beginsWait() {
+  public void beginsWait(ColdTier.Shortage shortage) {
     assertTrue(tier.hasWaiters());
     waits++;
   }

@@ -26,8 +26,8 @@ public final class Diagnosis {
         Problem.MEMORY_FULL,
         Severity.CRITICAL,
         facts.nodesWaitingForMemory(),
-        "the machine or container of {} is full, so its replicas wait; restart it with more"
-            + " memory");
+        "the machine or container of {} is full, so its replicas wait; stop other programs, or"
+            + " restart it with more memory");
     if (facts.nodes().findAny().isEmpty()) {
       findings.add(
           Problem.CLUSTER_DOWN,

@@ -38,6 +38,7 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
         .sorted(Comparator.comparingDouble(ResourceChecks::memoryUsed).reversed())
         .forEach(
             node -> {
+              checkMachine(node, findings);
               checkMemoryLimit(node, findings);
               checkFragmentation(node, findings);
             });
@@ -65,6 +66,25 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
     return tiering.isOn() ? (double) tiering.fixedBytes() / tiering.memoryMax() : 0;
   }
 
+  private static void checkMachine(NodeStatus node, Findings findings) {
+    NodeVitals.Memory memory = node.vitals().memory();
+    if (memory.machineFull()) {
+      findings.add(
+          Problem.MEMORY_FULL,
+          leadsData(node) ? OUTAGE : CRITICAL,
+          (leadsData(node) ? "writes are refused with OOM: " : "")
+              + "the machine or container of node %s is full; stop other programs, delete keys or add memory"
+                  .formatted(node.node()));
+    }
+    if (memory.suspendedIndexes() > 0) {
+      findings.add(
+          Problem.MEMORY_FULL,
+          CRITICAL,
+          "node %s has suspended search indexes for lack of memory; delete documents, drop indexes or add memory"
+              .formatted(node.node()));
+    }
+  }
+
   private void checkMemoryLimit(NodeStatus node, Findings findings) {
     NodeVitals.Memory memory =
         node.vitals().isKnown()
@@ -72,7 +92,9 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
             : new NodeVitals.Memory(
                 !facts.evictsAnyKey() && memoryUsed(node) > 1,
                 facts.evictsAnyKey(),
-                maxmemory() > 0);
+                maxmemory() > 0,
+                false,
+                0);
     if (!memory.full() && (memory.evictsAnyKey() || memoryUsed(node) <= Thresholds.MEMORY_HIGH)) {
       return;
     }

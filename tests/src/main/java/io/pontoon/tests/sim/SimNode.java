@@ -124,7 +124,13 @@ public final class SimNode extends SimProcess {
 
   /** The same, on a system that tells how much of that memory the process takes. */
   public void machineBytes(long bytes, LongSupplier taken) {
-    machine = new Machine(bytes, 0, taken, taken, () -> 0);
+    machineBytes(bytes, taken, () -> 0);
+  }
+
+  /** The same, with other programs that take memory too. */
+  public void machineBytes(long bytes, LongSupplier taken, LongSupplier byOthers) {
+    LongSupplier free = () -> bytes - taken.getAsLong() - byOthers.getAsLong();
+    machine = new Machine(bytes, 0, taken, taken, free, () -> 0);
   }
 
   /** Its operator restarts it with other settings. */

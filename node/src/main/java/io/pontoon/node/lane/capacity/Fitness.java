@@ -127,7 +127,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis, Reach 
   /** The worst trouble, for the log. */
   public String describe() {
     if (refusesWrites()) {
-      return has(DISK_FULL) ? "its disk is full" : "it has reached memory.max or tiering.data-max";
+      return has(DISK_FULL) ? "its disk is full" : "its memory is full";
     }
     if (reach.isTroubled() && !has(LAGS) && syncMinMillis < SLOW_MILLIS) {
       return reach.describe();

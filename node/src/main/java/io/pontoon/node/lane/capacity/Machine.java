@@ -1,5 +1,6 @@
 package io.pontoon.node.lane.capacity;
 
+import io.pontoon.common.metrics.SystemMemory;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * @param process identifies the process, which several nodes may share
  * @param processBytes measures the resident memory of the process; 0 if that is not known
  * @param anonymousBytes the same without the cached files, which the kernel can drop
+ * @param freeBytes measures what the system has left, which other programs may take too
  * @param idleHeapBytes measures how much more memory the heap is likely to take again
  */
 @NullMarked
@@ -18,8 +20,10 @@ public record Machine(
     long process,
     LongSupplier processBytes,
     LongSupplier anonymousBytes,
+    LongSupplier freeBytes,
     LongSupplier idleHeapBytes) {
-  public static final Machine UNKNOWN = new Machine(0, 0, () -> 0, () -> 0, () -> 0);
+  public static final Machine UNKNOWN =
+      new Machine(0, 0, () -> 0, () -> 0, () -> SystemMemory.UNKNOWN, () -> 0);
 
   /** What a JVM takes beside its heap and the data. */
   private static final long JVM_BYTES = 160 << 20;

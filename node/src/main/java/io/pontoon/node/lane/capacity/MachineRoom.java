@@ -1,6 +1,7 @@
 package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.common.metrics.SystemMemory;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.MemoryGuard;
 import io.pontoon.node.store.memory.ColdReadError;
@@ -17,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The memory that the machine has left for a node. Leaders respect the room of live replicas only,
- * so one that catches up may be told to store more than fits. The kernel's figure decides, since an
- * estimate would stop nodes that have room. Thread-safe.
+ * so one that catches up may be told to store more than fits, and other programs may take memory at
+ * any time. The kernel's figures decide, since an estimate would stop nodes that have room.
+ * Thread-safe.
  */
 @NullMarked
 public final class MachineRoom implements MemoryGuard {
@@ -27,6 +29,12 @@ public final class MachineRoom implements MemoryGuard {
   private static final long MARGIN_MIN = 24 << 20;
   private static final long MARGIN_MAX = 256 << 20;
   private static final long PAUSE_NANOS = 100_000_000;
+
+  /** The interval of measurements while there is room, which show what other programs take. */
+  private static final long IDLE_NANOS = 1_000_000_000;
+
+  /** A shared machine need not keep room for all of a heap that may never be used. */
+  private static final long SHARED_HEAP_MAX = 128 << 20;
 
   /** The kernel counts a large block only once it is written, which takes up to this long. */
   private static final long WRITTEN_NANOS = 1_000_000_000;
@@ -46,7 +54,7 @@ public final class MachineRoom implements MemoryGuard {
   /** The result of the last measurement, and its time. */
   private volatile long lastFree = Long.MAX_VALUE;
 
-  private long measuredAt;
+  private volatile long measuredAt;
 
   /** What may be taken before the next measurement. */
   private long credit;
@@ -56,7 +64,6 @@ public final class MachineRoom implements MemoryGuard {
 
   private record Block(long bytes, long takenAt) {}
 
-  /** With tiering, data needs no guard, and only {@link #hasSpare} has a limit. */
   public MachineRoom(Machine machine, boolean isTiered, Clock clock, Consumer<Exception> fatal) {
     this.machine = machine;
     this.isTiered = isTiered;
@@ -79,11 +86,29 @@ public final class MachineRoom implements MemoryGuard {
     return waiters.get() > 0;
   }
 
+  /**
+   * What data may take. It may use the heap's memory during a start, or data that the node has held
+   * might not load. So it may with tiering, which bounds it and needs that room only for a moment.
+   */
   private long free() {
+    return free(!isStarting && !isTiered);
+  }
+
+  private long free(boolean keepsHeap) {
     long used = machine.bytes() == 0 ? 0 : machine.anonymousBytes().getAsLong();
-    // A start may use the heap's memory, or data that the node has held might not load.
-    long heap = isStarting ? 0 : machine.idleHeapBytes().getAsLong();
-    return used == 0 ? Long.MAX_VALUE / 2 : machine.bytes() - margin - used - heap;
+    if (used == 0) {
+      return SystemMemory.UNKNOWN;
+    }
+    long heap = keepsHeap ? machine.idleHeapBytes().getAsLong() : 0;
+    long shared = machine.freeBytes().getAsLong() - Math.min(heap, SHARED_HEAP_MAX);
+    return Math.min(machine.bytes() - used - heap, shared) - margin;
+  }
+
+  private NoRoomException shortage(long bytes) {
+    long others =
+        machine.bytes() - machine.anonymousBytes().getAsLong() - machine.freeBytes().getAsLong();
+    return NoRoomException.inMemory(
+        machine.bytes(), others > margin ? others : 0, Math.max(1, bytes - free()), isTiered);
   }
 
   /**
@@ -93,17 +118,18 @@ public final class MachineRoom implements MemoryGuard {
    * @param reusableBytes the resident memory that new data can take
    */
   public boolean isNearlyFull(LongSupplier reusableBytes) {
-    if (lastFree >= margin) {
-      return false;
+    long now = clock.monotonicNanos();
+    if (Math.abs(now - measuredAt) > (lastFree < margin ? PAUSE_NANOS : IDLE_NANOS)) {
+      measure(now);
     }
-    synchronized (this) {
-      long now = clock.monotonicNanos();
-      if (now - measuredAt > PAUSE_NANOS) {
-        measuredAt = now;
-        lastFree = free();
-      }
-    }
-    return lastFree + reusableBytes.getAsLong() < margin;
+    long free = lastFree;
+    return free < margin && free + reusableBytes.getAsLong() < margin;
+  }
+
+  private synchronized void measure(long now) {
+    measuredAt = now;
+    lastFree = free();
+    credit = Math.clamp(lastFree, 0, credit);
   }
 
   /** What so many bytes of a snapshot lack. It must leave some room, so that no lane waits. */
@@ -113,7 +139,7 @@ public final class MachineRoom implements MemoryGuard {
 
   /** Whether so many bytes fit, and leave so much room that no lane must wait. */
   public boolean hasSpare(long bytes) {
-    return bytes + margin / 2 <= free();
+    return bytes + margin / 2 <= free(!isStarting);
   }
 
   @Override
@@ -125,8 +151,7 @@ public final class MachineRoom implements MemoryGuard {
     long now = clock.monotonicNanos();
     unwritten.remove(keyspace);
     unwritten.values().removeIf(block -> now - block.takenAt > WRITTEN_NANOS);
-    measuredAt = now;
-    lastFree = free();
+    measure(now);
     long left = lastFree - bytes - unwritten.values().stream().mapToLong(Block::bytes).sum();
     credit = Math.clamp(left, 0, margin / 4);
     if (left >= 0 && bytes > margin / 4) {
@@ -146,13 +171,13 @@ public final class MachineRoom implements MemoryGuard {
         return;
       }
     }
-    NoRoomException full = NoRoomException.inMemory(machine.bytes(), Math.max(1, bytes - free()));
+    NoRoomException full = shortage(bytes);
     if (isStarting || waiter == null) {
       throw new ColdReadError(full);
     }
     log.error("a lane waits, and hands its groups to other nodes: {}", full.getMessage());
     waiters.incrementAndGet();
-    waiter.beginsWait();
+    waiter.beginsWait(ColdTier.Shortage.MEMORY);
     while (!take(keyspace, bytes)) {
       if (isStopping || !clock.pause(PAUSE_NANOS)) {
         fatal.accept(full);

@@ -23,6 +23,9 @@ public final class NodeFitness {
 
   private static final double TIGHT = 0.9;
 
+  /** A full machine counts as full for this long, so that leaderships do not go back and forth. */
+  private static final long MACHINE_FULL_NANOS = 10_000_000_000L;
+
   /** The leaders that an operator has asked for. */
   public interface Choices {
     boolean isChosen(int node, GroupInfo group);
@@ -40,6 +43,7 @@ public final class NodeFitness {
   private final AtomicBoolean memoryFull = new AtomicBoolean();
   private final WarmUp warmUp;
   private volatile boolean isCold;
+  private volatile long machineFullUntil = Long.MIN_VALUE;
   private volatile Supplier<LinkView> links = () -> LinkView.EMPTY;
   private volatile Choices choices = (_, _) -> false;
 
@@ -130,6 +134,11 @@ public final class NodeFitness {
     boolean isFull = !disk.takesCommands(0, 0) || (tier != null && tier.hasWaiters());
     int troubles = (isFull ? Fitness.DISK_FULL : 0) | memoryTroubles();
     troubles |= memory.hasWaiters() ? Fitness.MEMORY_FULL | Fitness.BEHIND : 0;
+    long now = nanos.getAsLong();
+    if (memory.isMachineFull()) {
+      machineFullUntil = now + MACHINE_FULL_NANOS;
+    }
+    troubles |= now < machineFullUntil ? Fitness.MEMORY_FULL | Fitness.MEMORY_TIGHT : 0;
     troubles |= isCold ? Fitness.COLD : 0;
     for (int ofLane : indexing.values()) {
       troubles |= ofLane;
@@ -139,7 +148,7 @@ public final class NodeFitness {
       troubles |= lane.behind ? Fitness.BEHIND : 0;
       stalled = Math.max(stalled, lane.stalledMillis);
     }
-    SyncTimes.Range range = syncs.range(nanos.getAsLong());
+    SyncTimes.Range range = syncs.range(now);
     return new Fitness(troubles, Math.max(range.min(), stalled), Math.max(range.max(), stalled));
   }
 

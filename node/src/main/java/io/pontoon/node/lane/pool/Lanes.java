@@ -109,7 +109,12 @@ public final class Lanes {
 
   public NodeVitals.Memory memoryVitals() {
     MemoryLimit memory = array[0].parts().memory();
-    return new NodeVitals.Memory(memory.isFull(), evictsAnyKey(), memory.isLimitedByShare());
+    return new NodeVitals.Memory(
+        memory.isFull(),
+        evictsAnyKey(),
+        memory.isLimitedByShare(),
+        memory.isMachineFull(),
+        array[0].parts().search().suspendedIndexes());
   }
 
   /** The lane that owns, or would own, a group. */

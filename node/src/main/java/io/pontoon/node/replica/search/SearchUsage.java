@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.search;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +28,7 @@ public final class SearchUsage {
   private final AtomicLong heapBytes = new AtomicLong();
   private final AtomicLong unindexedSlots = new AtomicLong();
   private final AtomicLong pendingVectors = new AtomicLong();
+  private final AtomicInteger suspendedIndexes = new AtomicInteger();
 
   /** {@code heapMax} limits the running queries and the names of changed keys. */
   public SearchUsage(long heapMax) {
@@ -46,6 +48,15 @@ public final class SearchUsage {
   public Figures total() {
     return new Figures(
         indexBytes.get(), heapBytes.get(), unindexedSlots.get(), pendingVectors.get());
+  }
+
+  /** The suspended indexes of all lanes. */
+  public int suspendedIndexes() {
+    return suspendedIndexes.get();
+  }
+
+  void addSuspendedIndexes(int change) {
+    suspendedIndexes.addAndGet(change);
   }
 
   long heapMax() {

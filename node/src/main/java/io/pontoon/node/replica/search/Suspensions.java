@@ -31,6 +31,7 @@ final class Suspensions {
   private final Map<Long, Suspension> byIndex = new TreeMap<>();
   private long measuredBytes;
   private long now;
+  private int reported;
 
   Suspensions(SearchUsage usage) {
     this.usage = usage;
@@ -72,6 +73,9 @@ final class Suspensions {
       return List.of();
     }
     byIndex.keySet().retainAll(indexes.keySet());
+    int count = (int) byIndex.values().stream().filter(each -> !each.isOver).count();
+    usage.addSuspendedIndexes(count - reported);
+    reported = count;
     for (Map.Entry<Long, Suspension> entry : byIndex.entrySet()) {
       Suspension each = entry.getValue();
       LiveIndex index = indexes.get(entry.getKey());

@@ -14,10 +14,16 @@ public interface ColdTier {
   /** The number of idleness levels. Level 0 is for values that were just used. */
   int LEVELS = 64;
 
+  /** What a thread waits for. */
+  enum Shortage {
+    DISK,
+    MEMORY
+  }
+
   /** The owner of a thread that waits in {@link #awaitRoom}, which calls it on that thread. */
   interface Waiter {
     /** Called before the first pause. */
-    void beginsWait();
+    void beginsWait(Shortage shortage);
 
     void endsWait();
   }

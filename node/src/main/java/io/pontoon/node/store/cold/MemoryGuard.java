@@ -4,8 +4,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of a {@link ColdTier} on a node without one: it keeps the keyspaces from growing
- * until the kernel kills the process. It only delays them, so replicas stay equal.
+ * Keeps the keyspaces from growing until the kernel kills the process. It only delays them, so
+ * replicas stay equal.
  */
 @NullMarked
 public interface MemoryGuard {

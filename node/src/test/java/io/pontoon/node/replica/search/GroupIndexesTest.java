@@ -335,6 +335,8 @@ final class GroupIndexesTest {
     assertTrue(!suspended.isEmpty() && suspended.size() < count, suspended.size() + " indexes");
     String error = assertThrows(SearchException.class, suspended.getFirst()::requireIntact).reply();
     assertTrue(error.startsWith("OOM "), error);
+    lane.tick(0);
+    assertEquals(suspended.size(), usage.suspendedIndexes());
 
     store.run("DEL", "large");
     for (long second = 0; second < 60; second++) {
@@ -345,6 +347,7 @@ final class GroupIndexesTest {
       index(i).requireIntact();
       assertEquals(1, index(i).index().size());
     }
+    assertEquals(0, usage.suspendedIndexes());
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.tier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,8 +12,10 @@ import io.pontoon.tests.sim.SimProcess.End;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node without tiering whose machine has less memory left than its leader has assumed. */
+/** A node whose machine has less memory left than its leader has assumed. */
 @NullMarked
 final class FullMachineTest extends TierScenario {
   private static final long MACHINE_BYTES = 1L << 30;
@@ -62,6 +65,45 @@ final class FullMachineTest extends TierScenario {
     assertSame(process, full[0].processRun());
     assertEquals(":20000001", padding.get());
     assertFalse(call("INFO default health").contains("for memory"));
+    world.watch().checkEqual();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherProgramTakesTheMemory(boolean isTiered) {
+    if (isTiered) {
+      startTiered(1, config -> config.with(NodeConfig.RAFT_ELECTION_TIMEOUT, ELECTION_MILLIS));
+    } else {
+      startWithoutTiering();
+    }
+    SimNode[] full = {null};
+    for (SimNode node : world.nodes()) {
+      node.machineBytes(MACHINE_BYTES, () -> 1, () -> node.equals(full[0]) ? takenBytes : 0);
+      node.restartWith(config -> config);
+    }
+    pass(4 * ELECTION_MILLIS * MILLI);
+    full[0] = leader(1);
+    Object process = full[0].processRun();
+
+    takenBytes = MACHINE_BYTES - (30 << 20);
+    pass(10 * SECOND);
+    assertNotSame(full[0], leader(1));
+    String health = call("INFO health");
+    assertTrue(health.contains("container of node " + full[0].id() + " is full; stop"), health);
+
+    world.allowPauses();
+    takenBytes = MACHINE_BYTES - (10 << 20);
+    pass(2 * SECOND);
+    write = ask(router(2), "SETRANGE padded 900000 x", null);
+    world.after(20 * SECOND, () -> info = ask(router(2), "INFO default health", null));
+    world.after(30 * SECOND, () -> takenBytes = 0);
+    pass(60 * SECOND);
+
+    String text = String.valueOf(info.get());
+    assertTrue(text.contains("node" + full[0].id() + "=waits for memory"), text);
+    assertEquals(":900001", write.get());
+    assertSame(process, full[0].processRun());
+    assertFalse(call("INFO health").contains("MemoryFull"));
     world.watch().checkEqual();
   }
 

@@ -1,7 +1,9 @@
 // The client of the workload "zones" of ops/bench/run, which starts the servers and documents the options.
 // Each argument is NAME=HOST:PORT, and the last server is the Redis that the others are compared with.
+import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { barChart } from "./chart.mjs";
 import { Server } from "./servers.mjs";
 import { median, withRange } from "./statistics.mjs";
 import { Trial } from "./trial.mjs";
@@ -10,7 +12,7 @@ import { APPLICATIONS, WORKLOADS, durableSets } from "./workloads.mjs";
 const WARM_UP_SLICE_SECONDS = 2;
 
 const text = { type: "string" };
-const { values: options, positionals } = parseArgs({ allowPositionals: true, options: { rows: text, rounds: text, seconds: text, "warm-up": text } });
+const { values: options, positionals } = parseArgs({ allowPositionals: true, options: { rows: text, rounds: text, seconds: text, "warm-up": text, chart: text } });
 const servers = positionals.map((argument) => {
   const [, name, host, port] = argument.match(/(.*)=(.*):(\d+)/);
   return Object.assign(new Server(Number(port), host), { name });
@@ -43,6 +45,7 @@ const header = ["workload", "Redis ops/s", ...clusters.map(({ name }) => `ratio 
 printRow(header);
 printRow(header.map(() => "---"));
 const medians = {};
+const charted = {};
 for (const name of names) {
   const rounds = [];
   for (let round = 0; round < Number(options.rounds); round++) {
@@ -52,10 +55,12 @@ for (const name of names) {
   }
   const ratios = clusters.map((cluster) => rounds.map((rates) => rates.get(cluster) / rates.get(redis)));
   medians[name] = ratios.map((each) => median(each, Number));
+  if (APPLICATIONS.includes(name)) charted[name] = ratios[0];
   printRow([name, Math.round(median(rounds.map((rates) => rates.get(redis)), Number)), ...ratios.map(withRange)]);
 }
 if (APPLICATIONS.every((name) => medians[name])) {
   const mean = (index) => APPLICATIONS.reduce((product, name) => product * medians[name][index], 1) ** (1 / APPLICATIONS.length);
   printRow(["geometric mean of the applications", "", ...clusters.map((_, index) => mean(index).toFixed(2))]);
 }
+if (options.chart) writeFileSync(options.chart, barChart("Rate against a Redis with two replicas, in three simulated zones", charted));
 process.exit();

@@ -18,7 +18,7 @@ final class Zones {
       new Workload(
           "zones",
           "rows= from=other shards=1 leaders=auto before= rounds=3 seconds=2 warm-up=90 delay=2"
-              + " sync=2 redis=redis-server",
+              + " sync=2 redis=redis-server chart=",
           """
           the seven applications in three zones, against a Redis with two durable replicas
           Needs root, gcc, iproute2, and npm install in tests/apps. Zones are --delay ms of round trip
@@ -27,7 +27,7 @@ final class Zones {
           the first zone, unless --leaders is "spread". The application and the router are in that zone
           if --from is "leader", and in the second if it is "other"; "other,leader" measures both.
           --before names another built checkout to measure too. Each ratio is the median of --rounds
-          alternating rounds.
+          alternating rounds. --chart names an SVG file for the ratios from the first place of --from.
           """,
           Zones::measure);
 
@@ -46,13 +46,13 @@ final class Zones {
     } else if (ZoneServers.areAvailable(run)) {
       try (ZoneServers zones = new ZoneServers(run)) {
         start(run, zones);
-        String warmUp = run.text("warm-up");
+        List<String> once = List.of("--warm-up=" + run.text("warm-up"), "--chart=" + run.text("chart"));
         for (String place : places) {
           zones.arrange(zones.millis("delay"), Objects.requireNonNull(PLACES.get(place)));
           run.print(
               "\nFrom " + (place.equals("leader") ? "the first zone:" : "another zone:") + "\n");
-          compare(run, zones, apps.resolve("bench/zones.mjs"), warmUp);
-          warmUp = "0";
+          compare(run, zones, apps.resolve("bench/zones.mjs"), once);
+          once = List.of("--warm-up=0");
         }
       }
     }
@@ -68,10 +68,11 @@ final class Zones {
     zones.startRedis();
   }
 
-  private static void compare(Run run, ZoneServers zones, Path client, String warmUp)
+  private static void compare(Run run, ZoneServers zones, Path client, List<String> options)
       throws Exception {
     List<String> command =
-        new ArrayList<>(List.of("node", client.toString(), "--warm-up=" + warmUp));
+        new ArrayList<>(List.of("node", client.toString()));
+    command.addAll(options);
     for (String option : List.of("rows", "rounds", "seconds")) {
       command.add("--" + option + "=" + run.text(option));
     }

@@ -27,6 +27,12 @@ public final class CommandCounts {
    */
   private static final double UNDECIDED_PERCENT_MAX = 2;
 
+  /** The maximum percentage of rounds that may be skipped, for all reasons together. */
+  private static final double SKIPPED_PERCENT_MAX = 3;
+
+  /** With fewer rounds, a single world with many faults could exceed that percentage. */
+  private static final long ROUNDS_FOR_BOUND = 1_000;
+
   /** The command groups whose router-executed commands neither read nor write stored data. */
   private static final Set<String> WITHOUT_DATA =
       Set.of("cluster", "connection", "pubsub", "scripting", "server", "transactions");
@@ -121,6 +127,12 @@ public final class CommandCounts {
     return percentOfRounds(get(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS)) > UNDECIDED_PERCENT_MAX;
   }
 
+  /** Whether so many rounds were skipped, for whatever reason, that the simulation must fail. */
+  public boolean hasTooManySkipped() {
+    return get(Count.ROUNDS_CHECKED) + skippedRounds() >= ROUNDS_FOR_BOUND
+        && percentOfRounds(skippedRounds()) > SKIPPED_PERCENT_MAX;
+  }
+
   /** The types of which no paged value was copied. */
   public List<String> uncopied() {
     return PAGED_TYPES.stream()
@@ -154,8 +166,10 @@ public final class CommandCounts {
     }
     out.printf(
         Locale.ROOT,
-        "%7.2f%% of the rounds were skipped, and %.2f%% for too many orders, of %.0f%% allowed%n",
+        "%7.2f%% of the rounds were skipped, of %.0f%% allowed, and %.2f%% for too many orders, of"
+            + " %.0f%% allowed%n",
         percentOfRounds(skippedRounds()),
+        SKIPPED_PERCENT_MAX,
         percentOfRounds(get(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS)),
         UNDECIDED_PERCENT_MAX);
     out.printf(

@@ -85,7 +85,12 @@ final class Oracle {
       store.announce(announced);
       Replay replay = new Replay(store, keys, isEvicted);
       SerialSearch search = new SerialSearch(replay, steps(clusterVersion), this::precedes);
-      switch (search.run()) {
+      Result result = search.run();
+      if (result == Result.NONE && operations.stream().anyMatch(Oracle::mayBePutBack)) {
+        counts.add(Count.ROUNDS_SKIPPED_FOR_A_POSSIBLE_PUT_BACK);
+        return;
+      }
+      switch (result) {
         case FOUND -> {
           store.onReply((call, reply) -> rarePaths.executed(store, call, reply));
           rarePaths.ordered(search.repeat());
@@ -113,14 +118,23 @@ final class Oracle {
     if (clusterVersion < ClusterVersion.REDIS_8 && reply != null && refusesExpiringFields(reply)) {
       return Count.ROUNDS_SKIPPED_FOR_A_LIMIT_OF_AN_OLDER_VERSION;
     }
-    if (operation.outcome() == Outcome.UNKNOWN) {
-      if (operation.mayBlock() && operation.calls.getFirst().row().across() == Across.POP) {
-        return Count.ROUNDS_SKIPPED_FOR_A_POSSIBLE_PUT_BACK;
-      } else if (operation.calls.stream().anyMatch(call -> call.is("spop"))) {
-        return Count.ROUNDS_SKIPPED_FOR_AN_UNKNOWN_RANDOM_PICK;
-      }
+    if (operation.outcome() == Outcome.UNKNOWN
+        && operation.calls.stream().anyMatch(call -> call.is("spop"))) {
+      return Count.ROUNDS_SKIPPED_FOR_AN_UNKNOWN_RANDOM_PICK;
     }
-    return mayFailInPart(operation) ? Count.ROUNDS_SKIPPED_FOR_A_PARTLY_FAILED_XREADGROUP : null;
+    return mayFailInPart(operation, clusterVersion)
+        ? Count.ROUNDS_SKIPPED_FOR_A_PARTLY_FAILED_XREADGROUP
+        : null;
+  }
+
+  /**
+   * Whether a router may have put back what the operation has popped. The replay has no such step,
+   * so the lack of a serial order then proves nothing.
+   */
+  private static boolean mayBePutBack(Operation operation) {
+    return operation.outcome() == Outcome.UNKNOWN
+        && operation.mayBlock()
+        && operation.calls.getFirst().row().across() == Across.POP;
   }
 
   /**
@@ -135,11 +149,15 @@ final class Oracle {
   }
 
   /**
-   * Whether the operation may have failed after a partial effect. In a transaction, an {@code
-   * XREADGROUP} that fails on one stream still reads the streams in other Raft groups.
+   * Whether the operation may have failed after a partial effect. In a transaction that is not
+   * planned, an {@code XREADGROUP} that fails on one stream still reads those in other Raft groups.
    */
-  private static boolean mayFailInPart(Operation operation) {
-    if (!operation.isTransaction) {
+  private static boolean mayFailInPart(Operation operation, int clusterVersion) {
+    boolean isPlanned =
+        clusterVersion >= ClusterVersion.LOCKED_TRIALS
+            && operation.calls.stream()
+                .noneMatch(call -> call.row().isOfAllKeys() && call.row().isWrite());
+    if (!operation.isTransaction || isPlanned) {
       return false;
     }
     Predicate<Call> readsSeveral =

@@ -23,12 +23,13 @@
  *
  * <p>The search for an order tries only one of the orders that differ in commands on different
  * keys, and gives up after 10,000 states. Any run fails if it gives up on more than 2% of its
- * rounds. A round is also skipped if the effect of a failed command cannot be replayed, such as the
- * put-back of a blocking pop, or if the cluster version changes meanwhile. It is also skipped if a
- * version below 9 refuses to copy a hash with expiring fields. Every run prints what it compared
- * and, by reason, what it skipped, and a mixed run of 500 simulated minutes or more fails if a data
- * command never succeeded. {@code CommandSourceTest} fails for a command or option that the
- * generator cannot make succeed.
+ * rounds. A round is also skipped if the effect of a failed command cannot be replayed, if only the
+ * put-back of a blocking pop could explain it, or if the cluster version changes meanwhile. It is
+ * also skipped if a version below 9 refuses to copy a hash with expiring fields. A run of 1,000
+ * rounds or more fails if it skips over 3% for all reasons together. Every run prints what it
+ * compared and, by reason, what it skipped, and a mixed run of 500 simulated minutes or more fails
+ * if a data command never succeeded. {@code CommandSourceTest} fails for a command or option that
+ * the generator cannot make succeed.
  *
  * <p>The reference keyspace lacks the data commands that routers execute. Worlds with {@code
  * search} send these in <em>episodes</em>: sequences on names of their own, whose replies are known

@@ -88,8 +88,14 @@ final class RunTotals {
           "the oracle found no answer for too many rounds, which may hide wrong histories;"
               + " strengthen its search or shorten the rounds");
     }
+    if (commandCounts.hasTooManySkipped()) {
+      out.println("the oracle skipped too many rounds; make it replay the most frequent reason");
+    }
     out.flush();
-    return failures == 0 && missed.isEmpty() && !commandCounts.hasTooManyUndecided();
+    return failures == 0
+        && missed.isEmpty()
+        && !commandCounts.hasTooManyUndecided()
+        && !commandCounts.hasTooManySkipped();
   }
 
   /** Prints what the oracle has compared and skipped, for a run that a failure has ended. */

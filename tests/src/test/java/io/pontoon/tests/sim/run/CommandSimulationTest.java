@@ -65,6 +65,7 @@ final class CommandSimulationTest {
     assertEquals(List.of(), counts.uncopied());
     assertFalse(counts.hasTooManyUndecided());
     assertTrue(20 * counts.skippedRounds() < counts.get(Count.ROUNDS_CHECKED));
+    assertFalse(counts.hasTooManySkipped());
   }
 
   /**

@@ -49,6 +49,20 @@ final class RunTotalsTest {
     assertTrue(out.toString().contains(undecided + ".00% for too many orders"), out::toString);
   }
 
+  @ParameterizedTest
+  @CsvSource({"15, true", "16, false"})
+  void allReasonsTogetherMaySkipThreePercent(int each, boolean passes) {
+    for (int i = 0; i < each; i++) {
+      commands.add(Count.ROUNDS_SKIPPED_FOR_A_POSSIBLE_PUT_BACK);
+      commands.add(Count.ROUNDS_SKIPPED_FOR_TWO_CLUSTER_VERSIONS);
+    }
+    for (int i = 2 * each; i < 1_000; i++) {
+      commands.add(Count.ROUNDS_CHECKED);
+    }
+    addWorld(RareEvent.AUTOMATIC_SPLIT);
+    assertEquals(passes, totals.report(new PrintWriter(out), false));
+  }
+
   @Test
   void aLongRunFailsUntilEveryDataCommandHasSucceeded() {
     CommandSampler.dataRows(CommandTable.standard()).stream()

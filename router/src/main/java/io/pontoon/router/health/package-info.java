@@ -12,7 +12,7 @@
  * <p>The verdict is not replicated, because it matters most when the meta group is down. Probes
  * ignore it, since restarting a process cures few of its problems.
  *
- * <p>{@code INFO} fails when it cannot count the keys, because redis_exporter turns a missing count
- * into 0. A stale count would have hidden the outage too.
+ * <p>If {@code INFO} cannot count the keys, it gives the last counts with their age, because
+ * redis_exporter turns a missing count into 0.
  */
 package io.pontoon.router.health;

@@ -100,7 +100,7 @@ class DocsTest {
             .filter(text -> !text.contains(GENERATED))
             .mapToInt(DocsTest::words)
             .sum();
-    assertTrue(words <= 45_000, "the written pages of the manual have " + words + " words");
+    assertTrue(words <= 42_000, "the written pages of the manual have " + words + " words");
     int map = words(read("ARCHITECTURE.md"));
     assertTrue(map <= 2_000, "ARCHITECTURE.md has " + map + " words");
   }

@@ -46,7 +46,8 @@ final class Zones {
     } else if (ZoneServers.areAvailable(run)) {
       try (ZoneServers zones = new ZoneServers(run)) {
         start(run, zones);
-        List<String> once = List.of("--warm-up=" + run.text("warm-up"), "--chart=" + run.text("chart"));
+        List<String> once =
+            List.of("--warm-up=" + run.text("warm-up"), "--chart=" + run.text("chart"));
         for (String place : places) {
           zones.arrange(zones.millis("delay"), Objects.requireNonNull(PLACES.get(place)));
           run.print(
@@ -70,8 +71,7 @@ final class Zones {
 
   private static void compare(Run run, ZoneServers zones, Path client, List<String> options)
       throws Exception {
-    List<String> command =
-        new ArrayList<>(List.of("node", client.toString()));
+    List<String> command = new ArrayList<>(List.of("node", client.toString()));
     command.addAll(options);
     for (String option : List.of("rows", "rounds", "seconds")) {
       command.add("--" + option + "=" + run.text(option));

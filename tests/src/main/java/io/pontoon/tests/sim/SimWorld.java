@@ -60,6 +60,7 @@ public final class SimWorld {
   private long time;
   private long turned;
   private SimThread current;
+  private String toleratedKind = "";
 
   /** The thread that stands still in the middle of its work; null when none does. */
   private SimThread stalled;
@@ -444,9 +445,20 @@ public final class SimWorld {
       time = events.firstTime();
       turned++;
       trace.time(time);
-      events.poll().run();
+      try {
+        events.poll().run();
+      } catch (SimFailure failure) {
+        if (!failure.kind().equals(toleratedKind)) {
+          throw failure;
+        }
+      }
     }
     time = when;
+  }
+
+  /** Lets the world run on after failures of this kind, because many checks repeat theirs. */
+  public void tolerate(String kind) {
+    toleratedKind = kind;
   }
 
   /**

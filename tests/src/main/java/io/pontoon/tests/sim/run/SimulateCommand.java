@@ -8,6 +8,7 @@ import io.pontoon.tests.scale.ScaleCluster;
 import io.pontoon.tests.scale.ScaleModel;
 import io.pontoon.tests.scale.ScaleReport;
 import io.pontoon.tests.scale.ScaleRun;
+import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
@@ -359,6 +360,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
           .forEach(frame -> out.println("    at " + frame));
     }
     out.println("again: " + again(failed.seed()));
+    out.flush();
+    Plan plan = Plan.draw(failed.seed(), settingsOf.apply(failed.seed()));
+    out.println("data: " + Simulation.dataAfterFailure(plan, _ -> {}));
     out.flush();
   }
 

@@ -76,6 +76,33 @@ public final class Simulation {
     return run(Plan.draw(seed, settings).with(faults), traced);
   }
 
+  /**
+   * Runs a failed world again, and says whether it has lost data. Most failures end a world before
+   * its final checks.
+   */
+  static String dataAfterFailure(Plan plan, Consumer<WorldClients> prepare) {
+    SimWorld world = new SimWorld(plan, new Trace(false));
+    WorldClients clients = new WorldClients(world);
+    prepare.accept(clients);
+    try {
+      try {
+        clients.run();
+      } catch (SimFailure first) {
+        clients.checkDataAfter(first);
+      }
+      return "the final reads agree with all acknowledged writes";
+    } catch (RuntimeException | AssertionError second) {
+      boolean isUnknown =
+          !(second instanceof SimFailure failure) || failure.kind().matches("no answer|broken");
+      return (isUnknown
+              ? "unknown, because the final checks cannot run: "
+              : "a final check fails: ")
+          + String.valueOf(second.getMessage()).lines().findFirst().orElse("");
+    } finally {
+      world.close();
+    }
+  }
+
   static Outcome run(Plan plan, boolean traced) {
     return run(plan, traced, clients -> {});
   }

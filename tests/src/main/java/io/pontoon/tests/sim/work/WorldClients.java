@@ -12,6 +12,7 @@ import io.pontoon.tests.sim.TierAudit;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.link.AvailabilityCheck;
 import io.pontoon.tests.sim.oracle.CommandCounts;
 import io.pontoon.tests.sim.oracle.CommandWork;
@@ -71,6 +72,9 @@ public final class WorldClients {
 
   /** The rolling upgrade, or null in worlds without {@link FaultKind#UPGRADE}. */
   private @Nullable RollingUpgrade upgrade;
+
+  /** Whether the final checks of the data have passed. Later checks delete it. */
+  private boolean isChecked;
 
   public WorldClients(SimWorld world) {
     this.world = world;
@@ -186,6 +190,7 @@ public final class WorldClients {
     new AddressRepair(world).start();
     everyClient().forEach(SimClient::rest);
     check();
+    isChecked = true;
     if (memory != null) {
       memory.client().hangUp();
     }
@@ -202,6 +207,27 @@ public final class WorldClients {
       new TierAudit(world).checkAfterFlush(workload);
     }
     world.end(everyClient());
+  }
+
+  /**
+   * Heals a world whose {@link #run} has failed, and compares its data with the acknowledged
+   * writes. Throws a {@code SimFailure} if they differ, or if the data cannot be read.
+   */
+  public void checkDataAfter(SimFailure first) {
+    if (isChecked) {
+      return;
+    }
+    world.tolerate(first.kind());
+    world.nemesis().heal();
+    new AddressRepair(world).start();
+    // Clients cannot rest before they have begun.
+    world.until(Math.max(world.time(), 500 * MILLI));
+    everyClient().forEach(SimClient::rest);
+    Aftermath aftermath = new Aftermath(world, clients, journal, workload);
+    aftermath.groupsAnswer();
+    aftermath.judge(severalKeys);
+    aftermath.readAll();
+    journal.check();
   }
 
   private void check() {

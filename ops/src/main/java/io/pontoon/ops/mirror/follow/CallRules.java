@@ -2,6 +2,7 @@ package io.pontoon.ops.mirror.follow;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.index.ValueType;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Chooses the rule by which a call on a large key becomes commands. */
@@ -38,6 +39,9 @@ final class CallRules {
   /** Gives up on the two forms that Pontoon accepts and other servers refuse. */
   private static boolean same(RecordedCall call) {
     Args args = call.x.args;
+    if (Set.of("xackdel", "xdelex").contains(call.name()) && !call.features.admits(call.x.spec())) {
+      return EntryRule.sendDeletions(call);
+    }
     call.sendUnchanged();
     return switch (call.name()) {
       case "lrem" -> !args.is(1, Long.toString(Long.MIN_VALUE));

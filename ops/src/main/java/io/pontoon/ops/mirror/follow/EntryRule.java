@@ -1,9 +1,15 @@
 package io.pontoon.ops.mirror.follow;
 
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.stream.StreamIds;
 import io.pontoon.node.store.Streams;
+import io.pontoon.node.store.encoding.StreamGroup;
 import io.pontoon.node.store.encoding.StreamId;
 import io.pontoon.ops.transfer.key.Words;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,6 +29,35 @@ final class EntryRule implements CallRules.Rule {
     lengthBefore = stream.length();
     lastBefore = stream.lastId();
     idempotentBefore = stream.producers().state().added();
+  }
+
+  /** Sends XACKDEL or XDELEX as XACK and XDEL, with the named IDs that are now absent. */
+  static boolean sendDeletions(RecordedCall call) {
+    Args args = call.x.args;
+    int first = call.find("IDS", call.name().equals("xackdel") ? 2 : 1) + 2;
+    List<StreamId> ids =
+        IntStream.range(first, args.count())
+            .mapToObj(i -> StreamIds.parseOrNull(args, i))
+            .takeWhile(Objects::nonNull)
+            .toList();
+    Streams stream = call.x.keyspace.streams().open(call.entry());
+    List<StreamGroup> groups = new ArrayList<>();
+    stream.groups().visit(groups::add);
+    for (StreamGroup group : groups) {
+      sendWith(
+          call,
+          Words.of("XACK", call.key(), group.name()),
+          ids.stream().filter(id -> stream.groups().pending(group, id) == null).toList());
+    }
+    sendWith(
+        call, Words.of("XDEL", call.key()), ids.stream().filter(id -> !stream.has(id)).toList());
+    return true;
+  }
+
+  private static void sendWith(RecordedCall call, List<byte[]> words, List<StreamId> ids) {
+    if (words.addAll(Words.of(ids.toArray()))) {
+      call.sendWords(words);
+    }
   }
 
   @Override

@@ -65,6 +65,7 @@ final class RealMirrorRulesTest {
         .filter(row -> row.isWrite() && row.effects().mirror() == MirrorRule.SAME)
         .filter(row -> !lacking.contains(row.group()) && row.since().compareTo("7.3") > 0)
         .map(CommandSpec::name)
+        .filter(name -> !name.matches("xackdel|xdelex"))
         .collect(Collectors.toSet());
   }
 

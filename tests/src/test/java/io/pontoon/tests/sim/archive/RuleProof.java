@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.MirrorRule;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.sim.SimDisk;
@@ -15,6 +16,7 @@ import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.script.Script;
+import io.pontoon.node.store.Keyspace;
 import io.pontoon.ops.mirror.FollowerProfile;
 import io.pontoon.ops.mirror.follow.Follower;
 import io.pontoon.ops.transfer.key.Key;
@@ -30,12 +32,15 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Executes every write row on large values, and compares a follower with the mirror. A round has at
@@ -45,8 +50,27 @@ final class RuleProof implements AutoCloseable {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final String SCRIPT = "return redis.pcall(unpack(ARGV))";
   private static final Set<String> WHOLE_KEYS = Set.of("RESTORE", "SET", "DEL");
+  private static final int LARGE_BYTES = 1 << 10;
   private static final int ROUNDS_OF_VALUES = 6;
   private static final int ROUNDS_MAX = 600;
+
+  /** The calls for which the command reference says that any follower may get the whole key. */
+  private static final Pattern WHOLE_CALLS =
+      Pattern.compile(
+          String.join(
+              "|",
+              "(xadd|xtrim) .*\\b(delref|acked) .*(maxlen|minid).*",
+              "(xadd|xtrim) .*(maxlen|minid).* (delref|acked)\\b.*",
+              "xadd .* (idmp|idmpauto|maxlen( [~=])? 0|minid) .*",
+              "xgroup .* entriesread .*",
+              "lrem .* -9223372036854775808 .*",
+              "zremrangebylex .*",
+              "zremrangebyscore .*(0x|e999).*",
+              "(bf|cf)\\.(m?add|insert|addnx|insertnx|del) .*",
+              "cms\\.incrby .* 4294967295.*",
+              "ts\\.del .*",
+              "(ts\\.|series_add).*(1e308|inf).*"),
+          Pattern.DOTALL);
 
   /** A follower under test. */
   interface Replica {
@@ -71,6 +95,14 @@ final class RuleProof implements AutoCloseable {
   private final Replica replica;
   private final Follower mirror;
 
+  /** The calls after which a large key was sent whole, although the reference does not say so. */
+  private final Set<String> needlesslyWhole = new TreeSet<>();
+
+  private Set<String> neverForwarded = Set.of();
+
+  /** Whether XNACK may have released entries since the keys were filled. */
+  private boolean hasReleased;
+
   /** Whether the replica is not the server that the profile names. */
   private boolean isStranger;
 
@@ -90,6 +122,7 @@ final class RuleProof implements AutoCloseable {
    * @param whole the rows that this follower never gets as calls
    */
   void run(int times, Set<String> lacking, Set<String> whole) throws IOException {
+    neverForwarded = whole;
     List<CommandSpec> rows =
         new ArrayList<>(
             TABLE.rows().stream()
@@ -116,6 +149,7 @@ final class RuleProof implements AutoCloseable {
         List.of(),
         rows.stream().filter(isMissing).map(CommandSpec::name).sorted().toList(),
         "these rules were hardly used; add calls to LargeValueCalls, or make the rows WHOLE");
+    assertEquals(Set.of(), needlesslyWhole, "-Dtest.seed=" + TestSeed.VALUE);
     assertEquals(List.of(), whole.stream().filter(forwarded::containsKey).toList());
   }
 
@@ -149,6 +183,7 @@ final class RuleProof implements AutoCloseable {
   }
 
   void fill(Set<String> groups) throws IOException {
+    hasReleased = false;
     for (int n = 0; n < 3; n++) {
       for (String each : groups) {
         calls.fill(each, n).forEach(words -> write(words, false));
@@ -161,6 +196,8 @@ final class RuleProof implements AutoCloseable {
   private void round(List<CommandSpec> rows, Set<String> groups) throws IOException {
     Map<String, List<String>> callOfKey = new HashMap<>();
     Map<String, String> rowOfKey = new HashMap<>();
+    Set<String> large =
+        keys.stream().filter(key -> bytesOf(key) > LARGE_BYTES).collect(Collectors.toSet());
     for (CommandSpec row : rows) {
       List<String> words = calls.next(row, groups);
       List<String> its = words.isEmpty() ? List.of() : keysOf(words);
@@ -174,11 +211,34 @@ final class RuleProof implements AutoCloseable {
     for (List<String> command : cut()) {
       if (!WHOLE_KEYS.contains(command.getFirst()) && !command.getFirst().equals("SELECT")) {
         sent.add(rowOfKey.get(command.get(command.getFirst().equals("XGROUP") ? 2 : 1)));
+      } else if (large.contains(command.get(1)) && bytesOf(command.get(1)) > LARGE_BYTES) {
+        List<String> call = callOfKey.get(command.get(1));
+        if (call != null && !mayBeWhole(call)) {
+          needlesslyWhole.add(String.join(" ", call).replaceAll("\\S{80,}", "…"));
+        }
       }
     }
     sent.forEach(row -> forwarded.merge(row, 1, Integer::sum));
     sweep();
     compare(callOfKey);
+  }
+
+  /** The size of a key in the mirror; 0 if it is absent. */
+  private long bytesOf(String key) {
+    Keyspace keyspace = mirror.replicas().get(group).keyspace();
+    byte[] name = WrittenArchive.bytes(key);
+    long entry = keyspace.find(name, 0, name.length, archive.time);
+    return entry == Keyspace.ABSENT ? 0 : keyspace.memory().roughBytes(entry);
+  }
+
+  private boolean mayBeWhole(List<String> call) {
+    CommandSpec row = rowOf(call);
+    String text = String.join(" ", call).toLowerCase(Locale.ROOT);
+    boolean isOlder = !profile.server().hasStreamExtensions();
+    return !row.effects().mirror().forwards()
+        || neverForwarded.contains(row.name())
+        || WHOLE_CALLS.matcher(text).matches()
+        || (isOlder && row.effects().mirror() == MirrorRule.PENDING && hasReleased);
   }
 
   private static CommandSpec rowOf(List<String> words) {
@@ -203,6 +263,7 @@ final class RuleProof implements AutoCloseable {
   void write(List<String> words, boolean isInScript) {
     List<String> its = keysOf(words);
     keys.addAll(its);
+    hasReleased |= words.getFirst().equalsIgnoreCase("xnack");
     if (!isInScript) {
       int flags = random.nextBoolean() ? CommandCodec.RESP3 : 0;
       archive.write(group, WrittenArchive.encode(rowOf(words), flags, argsOf(words)));

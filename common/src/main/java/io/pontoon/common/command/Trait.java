@@ -105,6 +105,8 @@ public enum Trait {
    * change.
    */
   AUDIT_ROUTINE,
+  /** The command stores a standby's state, which counts as a change unless it is only progress. */
+  AUDIT_STANDBY,
   /** The audit log shows the command's first argument, which names the object that it acts on. */
   AUDIT_TARGET,
   /** The command's first argument acts as a subcommand, and only SET and RESET count as changes. */

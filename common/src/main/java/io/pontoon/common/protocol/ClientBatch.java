@@ -14,7 +14,8 @@ import io.netty.buffer.ByteBuf;
  * in place of {@code acked} up to which log index the router knew the group when the session began:
  * it can only have been opened behind that. So when the group has forgotten none that was opened
  * there, this one is new; else what it carries may have been done, and it opens nothing. {@code
- * epoch}: the one in which the sender's map last moved a slot.
+ * epoch}: the one in which the sender's map last moved a slot. From cluster version 11 on, the
+ * upper half of that field is the stamp of a standby's run for which the batch may write, or 0.
  */
 public final class ClientBatch {
   /**
@@ -49,6 +50,11 @@ public final class ClientBatch {
    * whose keys have changed after the index in {@code acked}.
    */
   public static final long MARK_CHANGES = 0x80;
+
+  /** The position of the stamp in the field of the epoch. */
+  public static final int STAMP_SHIFT = 32;
+
+  public static final long EPOCH_MASK = (1L << STAMP_SHIFT) - 1;
 
   private int group;
   private long requestId;
@@ -151,6 +157,11 @@ public final class ClientBatch {
 
   /** The epoch of the map by which the router chose the group. */
   public long epoch() {
+    return epoch & EPOCH_MASK;
+  }
+
+  /** The epoch together with the stamp, as the log stores it. */
+  public long stampedEpoch() {
     return epoch;
   }
 

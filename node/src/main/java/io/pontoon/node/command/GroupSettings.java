@@ -4,6 +4,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.StreamProducers;
@@ -59,6 +60,15 @@ public final class GroupSettings {
   /** What the command at hand goes by. The same object until they are others. */
   public ClusterSettings current() {
     return current;
+  }
+
+  /** Whether a batch with this stamp was sent for a run that no longer may write to the standby. */
+  public boolean isFenced(long stamp) {
+    return stamp != 0
+        && newest
+            .find(Standby.STAMP_SETTING)
+            .filter(own -> Long.parseLong(own) != stamp)
+            .isPresent();
   }
 
   /** A cuckoo filter with so many sub-filters takes no more items. */

@@ -250,6 +250,10 @@ final class AdminRequests {
         values.put(Standby.SETTING, Standby.parse(pairs.get(i + 1)).text());
         continue;
       }
+      if (pairs.get(i).equals(Standby.STAMP_SETTING) && map.version() >= ClusterVersion.STANDBY) {
+        values.put(Standby.STAMP_SETTING, Integer.valueOf(pairs.get(i + 1)).toString());
+        continue;
+      }
       ConfigOption option = ConfigOption.find(pairs.get(i));
       if (option == null
           || !option.scope().isOfCluster()

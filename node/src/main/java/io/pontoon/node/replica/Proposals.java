@@ -211,7 +211,7 @@ final class Proposals {
             batch.session(),
             batch.seq(),
             batch.acked(),
-            batch.epoch(),
+            batch.stampedEpoch(),
             batch.count(),
             batch.length(),
             body);

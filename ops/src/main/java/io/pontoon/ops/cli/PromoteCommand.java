@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "0:the follower is promoted",
       "1:it has failed; the last line says why",
-      "2:invalid arguments"
+      "2:invalid arguments",
+      "3:it is promoted, but has refused the definitions that are listed"
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields.
 final class PromoteCommand implements Callable<Integer> {
@@ -103,12 +104,13 @@ final class PromoteCommand implements Callable<Integer> {
                 out.flush();
               })
           .run();
-      return 0;
+      return report.isWhole() ? 0 : 3;
     } catch (IllegalStateException | ServerException | RdbException failed) {
+      throw new StartupException("promote: " + failed.getMessage(), failed);
+    } finally {
       if (!report.isWhole()) {
         report.print(out);
       }
-      throw new StartupException("promote: " + failed.getMessage(), failed);
     }
   }
 

@@ -3,8 +3,9 @@ package io.pontoon.ops.transfer;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Pipeline;
-import io.pontoon.ops.transfer.key.TransferException;
+import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,25 +18,24 @@ final class Definitions {
   private Definitions() {}
 
   /**
-   * Executes the commands, and fails at the first error other than that a definition exists.
+   * Executes all commands, and reports each error other than that a definition exists.
    *
    * @param cut its marker is deleted first
-   * @param beforeEach runs before each command
    */
   static void apply(
-      List<List<byte[]>> commands, @Nullable FinalCut cut, Pipeline to, Runnable beforeEach) {
+      List<List<byte[]>> commands, @Nullable FinalCut cut, Pipeline to, TransferReport report) {
     if (cut != null && cut.marker() != null) {
       to.insist(Words.of("DEL", cut.marker()), true);
     }
     for (List<byte[]> command : commands) {
-      beforeEach.run();
       Reply reply = to.insist(command, true);
       if (reply.isError()
           && !IndexWriter.isAlreadyDone(reply)
           && !reply.utf8().contains(RULE_EXISTS)) {
-        throw new TransferException(
-            "the definitions are incomplete, because %s gets: %s"
-                .formatted(Words.keyword(command.getFirst()), reply.utf8()));
+        String name = new String(command.get(1), StandardCharsets.UTF_8);
+        report.incomplete(
+            "a definition is missing, because %s %s gets: %s"
+                .formatted(Words.keyword(command.getFirst()), name, reply.utf8()));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
@@ -110,7 +111,8 @@ record ImportRun(
   void awaitTarget(TargetFailure failure) {
     for (Timer down = new Timer(); down.millis() <= options.retryMillis(); ) {
       Timer.pause(RETRY_MILLIS);
-      try (Pipeline to = new Pipeline(target.place())) {
+      try (Pipeline to =
+          new Pipeline(new Endpoint(target.place().place(), target.place().access()))) {
         to.insist(Words.of("DBSIZE"), true);
         return;
       } catch (TargetFailure e) {

@@ -11,6 +11,7 @@ import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Pipeline;
+import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.List;
@@ -27,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The promotion asks for a hold, which ends by itself if the promotion is killed.
  *   <li>The import pauses at a whole cut, and says so.
- *   <li>The promotion fences the import with a run of its own, and writes the definitions.
- *   <li>It stores the phase {@code PROMOTED}.
+ *   <li>The promotion fences the import with a run of its own, in the phase {@code PROMOTING}.
+ *   <li>It writes the definitions, and stores the phase {@code PROMOTED}.
  * </ol>
  *
- * <p>Before the last step the cluster is still a standby with a whole cut. The definitions are
- * idempotent, so another promotion can finish them, and a restarted import removes them.
+ * <p>The third step decides. A failure before it has changed nothing, and the import goes on. After
+ * it no import may return, and the definitions are idempotent, so another promotion can finish.
  */
 @NullMarked
 public final class Promotion {
@@ -67,7 +68,7 @@ public final class Promotion {
   }
 
   /**
-   * Returns once the follower is promoted.
+   * Returns once the follower is promoted. The report then lists the definitions that it refused.
    *
    * @throws IllegalStateException or {@link ServerException}, saying why it is not
    */
@@ -86,7 +87,7 @@ public final class Promotion {
             "a Redis or Valkey is promoted with its mirror; name that with --from");
       } else {
         new WayBack(follower, mirror, request.mirror, request.waitMillis, messages)
-            .run(() -> finalCut(mirror), request.compares ? report : null);
+            .run(() -> finalCut(mirror), report, request.compares);
       }
     }
   }
@@ -111,14 +112,35 @@ public final class Promotion {
     FinalCut cut = null;
     if (mirror != null) {
       requireFollowed(state, FinalCut.now(mirror).origin());
+    }
+    if (mirror != null && state.isStandby()) {
       cut = finalCut(mirror);
       requireFollowed(state, cut.origin());
     }
+    List<List<byte[]>> definitions;
     try {
-      state = takeOver(role, mirror, cut);
+      if (state.isStandby() && !request.isForced) {
+        state = awaitPause(role, cut == null ? 0 : cut.origin().cutTime());
+      }
+      definitions = mirror == null ? List.of() : mirror.definitions();
     } catch (IllegalStateException | ServerException failed) {
       release(role);
       throw failed;
+    }
+    try {
+      state = complete(role, decide(role, state), definitions, cut);
+    } catch (TargetFailure | ServerException cutOff) {
+      String outcome =
+          role.known().isPromoted()
+              ? "is promoted, but may lack definitions"
+              : "may be promoted or not";
+      throw new TransferException(
+          cutOff.getMessage() + "; the standby " + outcome + ", so promote again", cutOff);
+    }
+    if (mirror == null) {
+      messages.say(
+          "warning: without the mirror, create the compaction rules and the newer search indexes"
+              + " yourself");
     }
     resumeExpiry();
     messages.say("promoted, with the writes up to " + Times.shown(state.cutTime()));
@@ -132,72 +154,39 @@ public final class Promotion {
     }
   }
 
-  private Standby takeOver(
-      StandbyRole role, @Nullable MirrorReader mirror, @Nullable FinalCut cut) {
-    Standby held =
-        request.isForced ? role.read() : awaitPause(role, cut == null ? 0 : cut.origin().cutTime());
-    List<List<byte[]>> definitions = mirror == null ? List.of() : mirror.definitions();
-    long run = role.newRun();
-    change(
+  /** Fences the import, unless it has moved on from {@code held}. */
+  private Standby decide(StandbyRole role, Standby held) {
+    if (held.isStandby() && held.phase() != Phase.PAUSED) {
+      messages.say("warning: the keys may be no whole cut");
+    }
+    return change(
         role,
         state -> {
-          if (state.run() != run
-              && !request.isForced
+          if (state.isPromoted()) {
+            return state;
+          } else if (!request.isForced
               && (state.run() != held.run() || state.phase() != Phase.PAUSED)) {
             throw new TransferException("the import has resumed meanwhile; promote again");
           }
-          return state.next(
-              state.phase(), Math.max(run, state.run()), state.cutTime(), role.now() + HOLD_MILLIS);
+          return state.next(Phase.PROMOTING, role.newRun(), state.cutTime(), 0);
         });
-    Timer.pause(role.drainMillis(held));
-    if (held.phase() != Phase.PAUSED) {
-      messages.say("warning: the keys may be no whole cut");
-    }
-    if (mirror == null) {
-      messages.say(
-          "warning: without the mirror, create the compaction rules and the newer search indexes"
-              + " yourself");
-    }
-    Timer sinceHold = new Timer();
+  }
+
+  private Standby complete(
+      StandbyRole role, Standby decided, List<List<byte[]>> definitions, @Nullable FinalCut cut) {
+    Endpoint follower = request.follower;
     try (Pipeline to =
-        new Pipeline(new Endpoint(request.follower.place(), request.follower.access(), run))) {
-      Definitions.apply(
-          definitions,
-          cut,
-          to,
-          () -> {
-            if (sinceHold.millis() > HOLD_MILLIS / 4) {
-              sinceHold.reset();
-              change(
-                  role,
-                  state ->
-                      own(state, run)
-                          .next(state.phase(), run, state.cutTime(), role.now() + HOLD_MILLIS));
-            }
-          });
+        new Pipeline(new Endpoint(follower.place(), follower.access(), decided.run()))) {
+      Definitions.apply(definitions, cut, to, report);
     }
-    return commit(role, run);
-  }
-
-  private Standby commit(StandbyRole role, long run) {
-    try {
-      return change(
-          role,
-          state ->
-              state.phase() == Phase.PROMOTED
-                  ? state
-                  : own(state, run).next(Phase.PROMOTED, run, state.cutTime(), 0));
-    } catch (ServerException unknown) {
-      throw new TransferException(
-          unknown.getMessage() + "; the standby may be promoted or not, so promote again", unknown);
-    }
-  }
-
-  private static Standby own(Standby state, long run) {
-    if (state.run() != run) {
-      throw new TransferException("an import or another promotion has taken over; promote again");
-    }
-    return state;
+    return change(
+        role,
+        state -> {
+          if (state.run() != decided.run()) {
+            throw new TransferException("an import with --accept-source has taken over");
+          }
+          return state.next(Phase.PROMOTED, state.run(), state.cutTime(), 0);
+        });
   }
 
   private Standby change(StandbyRole role, UnaryOperator<Standby> change) {

@@ -157,7 +157,7 @@ final class ShardFollower {
               "Pontoon keeps its keys, because it cannot hold the data of the new dump listed"
                   + " above");
         }
-        run.fence().admit(survey.origin(), keys, hasWritten || run.has(ImportOptions.Flag.FLUSH));
+        run.fence().admit(survey, hasWritten || run.has(ImportOptions.Flag.FLUSH));
       }
     }
     isSurveyed = true;

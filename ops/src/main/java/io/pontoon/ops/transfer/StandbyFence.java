@@ -97,7 +97,7 @@ final class StandbyFence implements AutoCloseable {
             ? last.cluster() + " and timeline " + last.timeline()
             : state.cluster() + " and timeline " + state.timeline();
     String why;
-    if (state.phase() == Phase.PROMOTED && last == null) {
+    if (state.isPromoted() && last == null) {
       why = "it has been promoted";
     } else if ((last != null || state.isStandby())
         && !followed.equals(source)
@@ -120,11 +120,13 @@ final class StandbyFence implements AutoCloseable {
    *
    * @param replaces whether Pontoon's keys would be deleted for it
    */
-  void admit(Origin origin, long keys, boolean replaces) {
+  void admit(Survey dump, boolean replaces) {
+    Origin origin = dump.origin();
     try {
       requireFollowed(origin);
       if (replaces) {
-        requireReplacement(origin, keys);
+        requireReplacement(origin, dump.keys());
+        target.requireFit(dump.rehearsal());
       }
     } catch (ServerException unavailable) {
       throw new TargetFailure(String.valueOf(unavailable.getMessage()), unavailable);
@@ -157,35 +159,20 @@ final class StandbyFence implements AutoCloseable {
       if (isEnding.getAsBoolean()) {
         return false;
       }
-      long[] drain = {0};
-      if (change(options.retryMillis(), state -> loading(state, drain)).phase() == Phase.LOADING) {
-        return awaitWrites(drain[0], isEnding);
+      if (change(options.retryMillis(), this::loading).phase() == Phase.LOADING) {
+        return true;
       }
     }
     return true;
   }
 
-  private boolean awaitWrites(long millis, BooleanSupplier isEnding) {
-    if (millis > 0) {
-      messages.say("an earlier import is now fenced; waiting for its last writes");
-    }
-    for (Timer waited = new Timer(); waited.millis() < millis; Timer.pause(POLL_MILLIS)) {
-      if (isEnding.getAsBoolean()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private Standby loading(Standby state, long[] drainMillis) {
+  private Standby loading(Standby state) {
     Origin origin = Objects.requireNonNull(admitted);
     // A promotion may have begun at the same state as this import, and so have a smaller run.
-    if (state.run() > run || (state.phase() == Phase.PROMOTED && !state.equals(start))) {
+    if (state.run() > run || (state.isPromoted() && !state.equals(start))) {
       throw superseded();
     } else if (state.phase() == Phase.PAUSED && state.heldUntil() > role.now()) {
       return state;
-    } else if (state.run() != run) {
-      drainMillis[0] = role.drainMillis(state);
     }
     isLoaded = false;
     return new Standby(
@@ -226,7 +213,7 @@ final class StandbyFence implements AutoCloseable {
    * Stores the progress, and pauses or resumes the replay as a promotion asks.
    *
    * @param holdsCut whether Pontoon has a whole cut, and no further batch has arrived
-   * @throws TransferException if another run has taken over, unless it is promoting or has promoted
+   * @throws TransferException if another run has taken over, unless it is a promotion
    */
   void report(long cutTime, BooleanSupplier holdsCut) {
     if (!isFenced()) {
@@ -243,7 +230,7 @@ final class StandbyFence implements AutoCloseable {
 
   private Standby reported(Standby state, long cutTime, BooleanSupplier holdsCut) {
     boolean isAsked = state.heldUntil() > role.now();
-    if (state.run() > run && state.phase() != Phase.PROMOTED && !isAsked) {
+    if (state.run() > run && !state.isPromoted()) {
       throw superseded();
     } else if (state.run() != run || !isLoaded || (isAsked && state.phase() == Phase.PAUSED)) {
       return state;
@@ -256,11 +243,12 @@ final class StandbyFence implements AutoCloseable {
       return state;
     }
     sinceReport.reset();
-    return state.next(phase, run, Math.max(cutTime, state.cutTime()), state.heldUntil());
+    return state.next(
+        phase, run, Math.max(cutTime, state.cutTime()), isAsked ? state.heldUntil() : 0);
   }
 
   boolean isPromoted() {
-    return isSuperseded() && role.known().phase() == Phase.PROMOTED;
+    return isSuperseded() && role.known().isPromoted();
   }
 
   /** Whether a newer import or a promotion is known to have taken over. */

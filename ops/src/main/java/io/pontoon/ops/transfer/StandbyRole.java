@@ -15,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
 final class StandbyRole implements AutoCloseable {
   private static final int RETRY_MILLIS = 100;
 
+  /** How long a router may take to get the newest map. */
+  private static final int STALE_MILLIS = 10_000;
+
   /** The low bits of a run are random, so that two tools that start together differ. */
   private static final int RANDOM_BITS = 19;
 
@@ -22,22 +25,13 @@ final class StandbyRole implements AutoCloseable {
   private final Timer sinceReply = new Timer();
   private volatile Standby known = Standby.NONE;
   private long routerTime;
-  private long deadlineMillis;
   private volatile long replicas = 1;
 
   StandbyRole(Endpoint cluster) {
     this.server = new SourceServer(cluster);
   }
 
-  /**
-   * Returns the state as the router knows it. An older one than the last is ignored.
-   *
-   * @throws ServerException if the router is unreachable or refuses
-   */
-  Standby read() {
-    return call("STANDBY", "GET");
-  }
-
+  /** Returns the state as the router knows it. An older one than the last is ignored. */
   private Standby call(String... command) {
     Reply reply = server.call(command);
     if (reply.isError()) {
@@ -46,8 +40,7 @@ final class StandbyRole implements AutoCloseable {
     Standby state = Standby.parse(reply.parts().getFirst().utf8());
     known = state.serial() >= known.serial() ? state : known;
     routerTime = reply.parts().get(1).number();
-    deadlineMillis = reply.parts().get(2).number();
-    replicas = reply.parts().get(3).number();
+    replicas = reply.parts().get(2).number();
     sinceReply.reset();
     return known;
   }
@@ -67,11 +60,11 @@ final class StandbyRole implements AutoCloseable {
   Standby change(long patienceMillis, UnaryOperator<Standby> change) {
     for (Timer timer = new Timer(); ; Timer.pause(RETRY_MILLIS)) {
       try {
-        Standby current = read();
+        Standby current = call("STANDBY", "GET");
         Standby next = change.apply(current);
         if (next.equals(current) || call("STANDBY", "SET", next.text()).equals(next)) {
           return next;
-        } else if (timer.millis() > patienceMillis + deadlineMillis) {
+        } else if (timer.millis() > patienceMillis + STALE_MILLIS) {
           throw new ServerException(
               server.endpoint().place() + " answers STANDBY with",
               "TRYAGAIN its map is out of date");
@@ -102,14 +95,6 @@ final class StandbyRole implements AutoCloseable {
 
   long replicas() {
     return replicas;
-  }
-
-  /**
-   * How long to wait after taking over from this state. Routers refuse the former run's writes, but
-   * retry those that they have accepted until their deadline.
-   */
-  long drainMillis(Standby before) {
-    return before.isStandby() && before.phase() != Standby.Phase.PAUSED ? deadlineMillis : 0;
   }
 
   @Override

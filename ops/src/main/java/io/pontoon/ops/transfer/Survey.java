@@ -15,6 +15,7 @@ import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.StreamPieces;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.ValuePieces;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -42,6 +43,9 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   private final @Nullable KeyReader target;
   private final Consumer<Key> existing;
   private final List<Key> unchecked = new ArrayList<>();
+  private final Rehearsal rehearsal = new Rehearsal();
+  private final Path tempDirectory;
+  private @Nullable ValuePieces rehearsed;
   private long keys;
   private Origin origin = Origin.UNKNOWN;
   private boolean hasDeadlines;
@@ -87,6 +91,7 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
     this.target =
         target == null ? null : new KeyReader(Source.single(target), options.retryMillis());
     this.existing = existing;
+    this.tempDirectory = options.tempDirectory();
   }
 
   Set<ModuleType> moduleTypes() {
@@ -99,6 +104,11 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
 
   Origin origin() {
     return origin;
+  }
+
+  /** Has seen the values if the dump is a mirror's, which names its origin before its keys. */
+  Rehearsal rehearsal() {
+    return rehearsal;
   }
 
   @Override
@@ -120,11 +130,18 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   public ValueVisitor begin(Key key, long expireAt) {
     keys++;
     hasDeadlines |= expireAt >= 0;
-    return values;
+    rehearsed =
+        origin.equals(Origin.UNKNOWN)
+            ? null
+            : new ValuePieces(key.name(), rehearsal, tempDirectory);
+    return rehearsed == null ? values : rehearsed;
   }
 
   @Override
   public void end(Key key) {
+    if (rehearsed != null) {
+      rehearsed.end();
+    }
     if (target != null && unchecked.add(key) && unchecked.size() >= BATCH) {
       finish();
     }

@@ -26,7 +26,8 @@ final class TargetState {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final int EVICTION_MILLIS = 2_000;
 
-  private volatile Endpoint place;
+  private final Endpoint place;
+  private volatile Endpoint writer;
   private final long evicted;
   private final String id;
   private volatile boolean hadFunctions;
@@ -39,6 +40,7 @@ final class TargetState {
    */
   TargetState(Endpoint place) {
     this.place = place;
+    this.writer = place;
     try (Pipeline to = new Pipeline(place)) {
       Reply dump = to.insist(Words.of("DUMP", "pontoon:import"), true);
       if (dump.isError()) { // DUMP may be unknown until an upgrade is finished
@@ -55,8 +57,14 @@ final class TargetState {
   }
 
   /** Makes later flushes pass through a standby's fence. */
-  void writeAs(Endpoint writer) {
-    place = writer;
+  void writeAs(Endpoint fenced) {
+    writer = fenced;
+  }
+
+  void requireFit(Rehearsal dump) {
+    try (Pipeline to = new Pipeline(place)) {
+      dump.requireFit(to);
+    }
   }
 
   /** Whether one command may name keys of several groups. */
@@ -116,7 +124,7 @@ final class TargetState {
   }
 
   private void require(List<byte[]> command) {
-    try (Pipeline to = new Pipeline(place)) {
+    try (Pipeline to = new Pipeline(writer)) {
       Reply reply = to.insist(command, true);
       if (reply.isError()) {
         String name = Words.keyword(command.getFirst());

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Promotes a Redis or Valkey that follows a mirror. It stays a replica unless it is complete. */
 @NullMarked
@@ -23,8 +22,8 @@ record WayBack(
     SourceServer follower, MirrorReader mirror, Endpoint from, long waitMillis, Messages messages) {
   private static final int POLL_MILLIS = 20;
 
-  /** {@code comparison} receives the differences; null skips the comparison. */
-  void run(Supplier<FinalCut> finalCut, @Nullable TransferReport comparison) {
+  /** {@code report} receives the differences, and the definitions that are refused. */
+  void run(Supplier<FinalCut> finalCut, TransferReport report, boolean compares) {
     FinalCut.now(mirror);
     if (!"slave".equals(follower.info("replication").get("role"))) {
       throw new TransferException(
@@ -33,12 +32,12 @@ record WayBack(
     }
     FinalCut cut = finalCut.get();
     await(cut);
-    if (comparison != null) {
+    if (compares) {
       ImportOptions options =
           new ImportOptions(Set.of(), ImportOptions.of().tempDirectory(), waitMillis);
-      new Comparison(comparison, options, messages)
+      new Comparison(report, options, messages)
           .withServer(SentinelLookup.none(from), new Destination(follower.endpoint(), 1));
-      if (!comparison.isWhole()) {
+      if (!report.isWhole()) {
         throw new TransferException(
             "the follower differs from the mirror, and stays a replica; let it load a new dump by"
                 + " restarting the mirror");
@@ -53,7 +52,7 @@ record WayBack(
           follower.endpoint().place() + " answers REPLICAOF with", reply.utf8());
     }
     try (Pipeline to = new Pipeline(follower.endpoint())) {
-      Definitions.apply(definitions, cut, to, () -> {});
+      Definitions.apply(definitions, cut, to, report);
     } catch (IllegalStateException failed) {
       throw new TransferException(
           failed.getMessage()

@@ -2,6 +2,7 @@ package io.pontoon.router.audit;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ public final class AuditedCommands {
   /** Whether an audited command changes something if it succeeds; otherwise it only reports. */
   public static boolean isChange(CommandSpec spec, Args args) {
     int first = first(spec);
+    if (spec.has(Trait.AUDIT_STANDBY)) {
+      return first < args.count() && !Standby.isRoutine(args.text(first));
+    }
     return spec.has(Trait.AUDIT_VERB)
         ? first < args.count() && (args.is(first, "SET") || args.is(first, "RESET"))
         : !spec.has(Trait.AUDIT_ROUTINE);

@@ -93,6 +93,7 @@ public final class ClusterClient implements NodeSender {
   private ProbedNodes probed;
 
   private long sentToLeaders;
+  private int stamp;
   private Runnable mapListener = () -> {};
 
   /**
@@ -408,13 +409,18 @@ public final class ClusterClient implements NodeSender {
     Sent sent =
         link == null
             ? Sent.DOWN
-            : link.add(group, requestId, batch.epoch, session, seq, acked, batch);
+            : link.add(group, requestId, batch.stampedEpoch(stamp), session, seq, acked, batch);
     if (sent == Sent.DOWN) {
       suspect(node, true);
     } else if (sent == Sent.YES) {
       sentToLeaders += batch.count();
     }
     return sent;
+  }
+
+  /** Sets the stamp of a standby's run for the ordered batches that have not been sent yet. */
+  public void stamp(int ofRun) {
+    stamp = ofRun;
   }
 
   @Override

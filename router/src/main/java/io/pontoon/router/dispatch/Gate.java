@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.SeedErrors;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.command.multi.Transactions;
@@ -170,7 +171,7 @@ final class Gate {
     return run == 0
         ? "READONLY You can't write against a read only standby; use its source, or run 'pontoon"
             + " promote'"
-        : "READONLY a newer import or a promotion has taken over this standby";
+        : Standby.FENCED;
   }
 
   /** A script counts as a write, unless it is called in its read-only form. */

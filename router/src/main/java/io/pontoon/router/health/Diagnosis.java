@@ -56,6 +56,7 @@ public final class Diagnosis {
     String lag = Phrases.count(Math.max(0, facts.now() - standby.cutTime() / 1_000), "second");
     return switch (standby.phase()) {
       case NONE, PROMOTED -> "";
+      case PROMOTING -> " Its promotion is incomplete; run 'pontoon promote' again.";
       case LOADING -> " It is a standby whose import has not loaded a whole cut.";
       case FOLLOWING -> " It is a standby, " + lag + " behind its source.";
       case PAUSED -> " It is a standby whose import has stopped, " + lag + " behind its source.";

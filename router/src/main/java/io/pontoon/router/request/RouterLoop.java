@@ -84,6 +84,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private SlowCommands slowCommands;
   private ClientLimits limits;
   private Standby standby = Standby.NONE;
+  private final StandbyWriters standbyWriters = new StandbyWriters(this);
   private long settingsRevision;
 
   private final List<Front> fronts = new ArrayList<>();
@@ -256,6 +257,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     }
     clients.monitors().remove(connection);
     pause.left(connection);
+    standbyWriters.left(connection);
     clients.left();
   }
 
@@ -461,6 +463,7 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
   private void follow(Standby next) {
     boolean becomesReadOnly = next.refuses(0) && !standby.refuses(0);
     standby = next;
+    standbyWriters.update();
     if (becomesReadOnly) {
       for (ClientContext connection : List.copyOf(connections)) {
         BlockedClient.Waiting waiting = connection.blocked().waiting();
@@ -469,6 +472,10 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
         }
       }
     }
+  }
+
+  public StandbyWriters standbyWriters() {
+    return standbyWriters;
   }
 
   public Standby standby() {

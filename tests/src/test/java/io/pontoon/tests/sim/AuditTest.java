@@ -132,6 +132,18 @@ class AuditTest extends Scenario {
   }
 
   @Test
+  void aStandbysChangesCountButNotItsProgress() throws IOException {
+    begin(1);
+    callWords(router(2), "STANDBY", "SET", "1 following a b 7 0 5 0");
+    callWords(router(2), "STANDBY", "SET", "2 promoted a b 8 0 5 0");
+    assertEquals(
+        List.of(
+            "default STANDBY SET [1 following a b 7 0 5 0] ok",
+            "!default STANDBY SET [2 promoted a b 8 0 5 0] ok"),
+        records());
+  }
+
+  @Test
   void whatToolsPollIsNoChange() throws IOException {
     begin(1);
     expect("ACL LOG; ACL LOG 5", "default ACL LOG ok", "default ACL LOG [5] ok");

@@ -233,6 +233,15 @@ public abstract class Scenario {
     return reply.get();
   }
 
+  /** Sends one command whose words may contain spaces, and waits for the reply. */
+  final String callWords(SimRouter router, String... words) {
+    Asked command = new Asked(words, null);
+    SimClient client = client();
+    client.askAt(router, List.of(command), client::hangUp);
+    await("a reply to " + words[0], () -> command.reply != null);
+    return command.reply;
+  }
+
   public final void check(String line, String expected) {
     assertEquals(expected, call(line), "world " + world.plan().seed() + ": " + line);
   }
@@ -250,7 +259,11 @@ public abstract class Scenario {
     private String reply;
 
     Asked(String line, String expected) {
-      super(line.split(" "));
+      this(line.split(" "), expected);
+    }
+
+    Asked(String[] words, String expected) {
+      super(words);
       this.expected = expected;
     }
 

@@ -1,5 +1,6 @@
 package io.pontoon.tests.transfer;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,11 +17,12 @@ import java.util.regex.Pattern;
  * A proxy that fails for good at one step, as if a process at either end were killed there. Each
  * request that changes something has two steps: before it is delivered, and before its reply is.
  */
-final class FailingLink implements AutoCloseable {
+final class FailingLink implements Closeable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Pattern counted;
   private int stepsLeft = Integer.MAX_VALUE;
+  private Closeable victim = this;
   private final int target;
 
   /** {@code counted} finds the requests that have steps. */
@@ -36,12 +38,18 @@ final class FailingLink implements AutoCloseable {
 
   /** The first step from now on is 0. */
   synchronized void failAt(int step) {
+    runAt(step, this);
+  }
+
+  /** Closes something else at that step instead, and then goes on. */
+  synchronized void runAt(int step, Closeable other) {
     stepsLeft = step;
+    victim = other;
   }
 
   private synchronized void step() throws IOException {
-    if (stepsLeft-- <= 0) {
-      close();
+    if (stepsLeft-- == 0) {
+      victim.close();
     }
   }
 

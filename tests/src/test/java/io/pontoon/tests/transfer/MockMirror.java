@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,7 @@ final class MockMirror implements AutoCloseable {
   volatile String cluster = "a1";
   volatile String timeline = "b2";
   volatile long dataBytes;
+  volatile int valueBytes = 1;
   volatile List<String> definitions = List.of();
 
   private long offset;
@@ -179,7 +181,8 @@ final class MockMirror implements AutoCloseable {
     writer.database(0);
     for (String key : keys) {
       writer.key(ValueForm.STRING, key.getBytes(ISO_8859_1), 0, key.length());
-      writer.write(new byte[] {1, 'x'}, 0, 2);
+      writer.write(ByteBuffer.allocate(5).put((byte) 0x80).putInt(valueBytes).array(), 0, 5);
+      writer.write("x".repeat(valueBytes).getBytes(ISO_8859_1), 0, valueBytes);
     }
     writer.end();
     dumps.incrementAndGet();

@@ -7,14 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.command.option.Standby.Phase;
 import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.transfer.MockMirror.State;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -100,7 +103,7 @@ class StandbyFaultsTest {
   }
 
   @Test
-  void aPromotionThatIsCutOffCanBeRepeated() throws IOException {
+  void aPromotionThatIsCutOffHasChangedNothingOrCanBeFinished() throws IOException {
     boolean hasFailed = true;
     for (int step = 0; hasFailed; step++) {
       try (StandbyRig rig = new StandbyRig(standby);
@@ -109,20 +112,87 @@ class StandbyFaultsTest {
         rig.mirror.batch("TS.ADD raw 1 5", "TS.CREATE sums");
         rig.mirror.definitions =
             List.of("TS.CREATERULE raw sums AGGREGATION sum 10", "FT.CREATE i SCHEMA t TEXT");
+        long run = StandbyRig.state(standby).run();
         link.failAt(step);
         String outcome = rig.promote(link.port(), true, false, 4 * SHORT_MILLIS);
         hasFailed = link.hasFailed();
-        boolean isPromoted = StandbyRig.state(standby).phase() == Phase.PROMOTED;
-        assertTrue(
-            isPromoted != outcome.startsWith("failed") || outcome.contains("promoted or not"),
-            outcome);
-        assertEquals(isPromoted, !rig.ask("DEL x").startsWith("READONLY"));
+        Standby after = StandbyRig.state(standby);
+        boolean isComplete = after.phase() == Phase.PROMOTED;
+        assertTrue(isComplete || outcome.startsWith("failed"), outcome);
+        assertEquals(isComplete, !rig.ask("DEL x").startsWith("READONLY"));
+        if (!after.isPromoted()) {
+          assertEquals(run, after.run());
+          assertEquals(List.of(), call(standby, "FT._LIST").texts());
+          assertFalse(call(standby, "TS.INFO", "sums").lines().contains("raw"));
+          assertFalse(running.hasEnded(), running::output);
+        } else if (outcome.startsWith("failed")) {
+          assertTrue(outcome.matches("(?s).*(promoted or not|is promoted, but).*"), outcome);
+        }
         assertHas("promoted, with", rig.promote(true));
         assertEquals(List.of("a", "raw", "sums"), rig.keys());
         assertHas("already has a src rule", rig.ask("TS.CREATERULE raw sums AGGREGATION sum 10"));
         assertEquals(List.of("i"), call(standby, "FT._LIST").texts());
         Await.until(running::output, Await.PATIENCE, running::hasEnded);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mirror", "import", "standby"})
+  void aKillBesideAPromotionLeavesTheCopyWhole(String victim) throws IOException {
+    AtomicBoolean isKilled = new AtomicBoolean(true);
+    for (int step = 0; isKilled.getAndSet(false); step++) {
+      try (StandbyRig rig = new StandbyRig(standby);
+          FailingLink link = new FailingLink(standby.port(), CHANGES);
+          FailingLink ofImport = new FailingLink(standby.port(), CHANGES)) {
+        rig.mirror.restart(State.READY, "a");
+        rig.mirror.definitions = List.of("FT.CREATE i SCHEMA t TEXT");
+        Closeable killed =
+            switch (victim) {
+              case "mirror" -> () -> rig.mirror.restart(State.ABSENT);
+              case "import" -> ofImport;
+              default -> standby::restart;
+            };
+        link.runAt(
+            step,
+            () -> {
+              isKilled.set(true);
+              killed.close();
+            });
+        try (RunningImport running =
+            new RunningImport(
+                SentinelLookup.none(RunningImport.at(rig.mirror.port())),
+                StandbyRig.asUser(ofImport.port()),
+                StandbyRig.options(SHORT_MILLIS, "", Flag.READ_ONLY))) {
+          running.await(LEVEL);
+          String outcome = rig.promote(link.port(), true, false, 4 * SHORT_MILLIS);
+          link.failAt(Integer.MAX_VALUE); // This waits for a restart that is under way.
+          checkOutcome(rig, outcome);
+        }
+        rig.mirror.restart(State.READY, "a");
+        if (!StandbyRig.state(standby).isPromoted()) {
+          try (RunningImport restarted = rig.start("")) {
+            restarted.await(LEVEL);
+            assertTrue(restarted.stop(), restarted::output);
+          }
+        }
+        String outcome = rig.promote(true);
+        assertHas("promoted, with", outcome);
+        checkOutcome(rig, outcome);
+      }
+    }
+  }
+
+  private static void checkOutcome(StandbyRig rig, String outcome) {
+    Standby state = StandbyRig.state(standby);
+    assertEquals(List.of("a"), rig.keys());
+    if (!outcome.startsWith("failed")) {
+      assertEquals(Phase.PROMOTED, state.phase());
+      assertEquals(List.of("i"), call(standby, "FT._LIST").texts());
+    } else if (state.isPromoted()) {
+      assertHas("promote again", outcome);
+    } else {
+      assertEquals(List.of(), call(standby, "FT._LIST").texts());
     }
   }
 
@@ -148,7 +218,8 @@ class StandbyFaultsTest {
       assertHas("READONLY", rig.ask("SET x 1"));
       rig.mirror.batch("SET b 1");
       rig.mirror.restart(State.READY, "a", "b");
-      assertHas("promoted, with", rig.promote(true));
+      String outcome = rig.promote(true);
+      assertTrue(outcome.contains("promoted, with"), () -> outcome + "\n" + running.output());
       assertEquals(List.of("a", "b"), rig.keys());
       assertTrue(running.succeeds(), running::output);
     }

@@ -87,13 +87,14 @@ final class StandbyRig implements AutoCloseable {
   String promote(int port, boolean hasMirror, boolean isForced, long waitMillis) {
     Endpoint from = hasMirror ? RunningImport.at(mirror.port()) : null;
     List<String> lines = new ArrayList<>();
+    TransferReport report = new TransferReport();
     try {
       new Promotion(
               new Promotion.Request(RunningImport.at(port), from, null, isForced, true, waitMillis),
-              new TransferReport(),
+              report,
               lines::add)
           .run();
-      return String.join("\n", lines);
+      return String.join("\n", lines) + report.problems();
     } catch (IllegalStateException | ServerException failed) {
       return "failed: " + failed.getMessage();
     }

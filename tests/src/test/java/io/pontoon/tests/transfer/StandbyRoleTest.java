@@ -181,6 +181,39 @@ class StandbyRoleTest {
   }
 
   @Test
+  void aRefusedDefinitionIsNamedAndStopsNeitherTheOthersNorThePromotion() throws IOException {
+    try (RunningImport running = rig.follow("a")) {
+      rig.mirror.definitions = List.of("TS.CREATERULE a b AGGREGATION sum 10", "FT.DICTADD kept w");
+      assertHas("a definition is missing, because TS.CREATERULE a gets", rig.promote(true));
+      assertEquals(List.of("w"), call(standby, "FT.DICTDUMP", "kept").texts());
+      assertEquals(Phase.PROMOTED, StandbyRig.state(standby).phase());
+      assertTrue(running.succeeds(), running::output);
+    }
+  }
+
+  @Test
+  void aValueAboveALimitOfTheStandbyDeletesNothing() throws IOException {
+    try (DevServer small = new DevServer(1, "memory.max=100mb");
+        StandbyRig its = new StandbyRig(small)) {
+      its.mirror.valueBytes = 65 << 20;
+      its.mirror.restart(State.READY, "a");
+      try (RunningImport running = its.start("")) {
+        assertHas("raise memory.max", running.failure());
+      }
+      its.mirror.valueBytes = 12 << 20;
+      assertEquals("OK", its.ask("CONFIG SET proto-max-bulk-len 2mb"));
+      try (RunningImport running = its.start("")) {
+        assertHas("raise proto-max-bulk-len", running.failure());
+      }
+      assertEquals(List.of("old"), its.keys());
+      assertEquals("OK", its.ask("CONFIG SET proto-max-bulk-len 9mb"));
+      try (RunningImport running = its.follow("a")) {
+        assertEquals(List.of("a"), its.keys(), running::output);
+      }
+    }
+  }
+
+  @Test
   void aUserWhoMayNotConfigureCannotChangeTheRole() {
     rig.ask("ACL SETUSER standby -config|set");
     try (RespConnection client = StandbyRig.asUser(standby.port()).connect()) {

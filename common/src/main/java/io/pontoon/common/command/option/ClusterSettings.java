@@ -64,11 +64,17 @@ public record ClusterSettings(long revision, List<Value> values) {
     boolean hasNodeBytes = clusterVersion >= ClusterVersion.STREAM_NODE_BYTES;
     List<Value> part =
         values.stream()
-            .filter(value -> ConfigOption.find(value.name) != null)
-            .filter(value -> ConfigOption.find(value.name).scope() == ConfigOption.Scope.GROUPS)
+            .filter(value -> isOfGroups(value.name))
             .filter(value -> hasNodeBytes || !value.name.equals(ConfigOption.STREAM_NODE_BYTES))
             .toList();
     return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
+  }
+
+  private static boolean isOfGroups(String name) {
+    ConfigOption option = ConfigOption.find(name);
+    return option == null
+        ? name.equals(Standby.STAMP_SETTING)
+        : option.scope() == ConfigOption.Scope.GROUPS;
   }
 
   /**

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A cluster's role as a standby, as its {@link ClusterSettings} store it. Routers only enforce and
- * show it; {@code pontoon import} and {@code pontoon promote} change it, by compare-and-set.
+ * A cluster's role as a standby, as its {@link ClusterSettings} store it. Routers show and enforce
+ * it, and groups enforce its run; {@code pontoon import} and {@code pontoon promote} change it, by
+ * compare-and-set.
  *
  * @param serial grows by one with each change
  * @param cluster the ID of the cluster that the standby follows
@@ -30,6 +31,12 @@ public record Standby(
   /** The name under which the settings hold the {@link #text}; no option. */
   public static final String SETTING = "standby";
 
+  /** The name under which the groups' settings hold the {@link #stamp} of the run; no option. */
+  public static final String STAMP_SETTING = "standby-stamp";
+
+  public static final String FENCED =
+      "READONLY a newer import or a promotion has taken over this standby";
+
   public static final Standby NONE = new Standby(0, Phase.NONE, "none", "none", 0, false, 0, 0);
 
   private static final Pattern TEXT =
@@ -45,6 +52,8 @@ public record Standby(
     FOLLOWING,
     /** They are a whole cut, and the import has stopped or waits for a promotion. */
     PAUSED,
+    /** They are its own, but a promotion has yet to write the definitions. */
+    PROMOTING,
     /** They have been its own since a promotion. */
     PROMOTED;
 
@@ -86,13 +95,27 @@ public record Standby(
   }
 
   public boolean isStandby() {
-    return phase != Phase.NONE && phase != Phase.PROMOTED;
+    return phase != Phase.NONE && !isPromoted();
+  }
+
+  /** Whether a promotion is decided, even if it is incomplete. */
+  public boolean isPromoted() {
+    return phase == Phase.PROMOTING || phase == Phase.PROMOTED;
+  }
+
+  /** Whether a {@link #text} is what a running import reports every few seconds. */
+  public static boolean isRoutine(String text) {
+    return text.contains(" " + Phase.FOLLOWING.word() + " ") && text.endsWith(" 0");
+  }
+
+  /** The short form of a run that batches carry. It is positive, or 0 for the run 0. */
+  public static int stamp(long run) {
+    return run == 0 ? 0 : (int) (run % Integer.MAX_VALUE) + 1;
   }
 
   /** Whether a client may not write. {@code own} is the run that it has named, or 0. */
   public boolean refuses(long own) {
-    // A greater run has begun after the map from which this state was read.
-    return own == 0 ? isReadOnly && isStandby() : own < run;
+    return own == 0 ? isReadOnly && (isStandby() || phase == Phase.PROMOTING) : own != run;
   }
 
   /** The next state, with the same source. */

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.SizeLimits;
@@ -499,7 +500,12 @@ public final class LogPayload {
 
     /** The epoch of the map by which a batch was sent. */
     public long epoch() {
-      return epoch;
+      return epoch & ClientBatch.EPOCH_MASK;
+    }
+
+    /** The stamp of the standby's run for which a batch was sent; 0 for none. */
+    public long standbyStamp() {
+      return epoch >>> ClientBatch.STAMP_SHIFT;
     }
 
     public long session() {

@@ -8,6 +8,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Predecessor;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Outcome;
 import io.pontoon.common.command.wire.Refusal;
@@ -146,6 +147,9 @@ final class BatchExecutor {
 
   /** The epoch of the map that was used to route the current batch. */
   private long epoch;
+
+  /** Whether the current batch may hold the writes of a fenced import. */
+  private boolean isFenced;
 
   /** Whether slots may have moved since {@link #epoch}. */
   private boolean checksSlots;
@@ -386,6 +390,7 @@ final class BatchExecutor {
     }
     redirected = inSession && sessions.isRedirected(reader.session());
     epoch = reader.epoch();
+    isFenced = state.settings.isFenced(reader.standbyStamp());
     session = inSession ? reader.session() : 0;
     seq = reader.seq();
     asLeader = batchOrigin != null;
@@ -639,7 +644,10 @@ final class BatchExecutor {
   private void execute(CommandSpec spec, int bytes, long now, long seed, boolean overMemory) {
     boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
     long steps = 0;
-    if ((overMemory
+    if (isFenced && spec.isWrite() && (!spec.isInternal() || spec.has(CommandSpec.Flag.DENYOOM))) {
+      execution.beginRefused(spec, now, seed); // The other internal writes only finish work.
+      reply.error(Standby.FENCED);
+    } else if ((overMemory
             && BatchCheck.grows(compound, spec, execution.args())
             && !ScriptRequest.is(spec))
         || DiskCheck.exceedsMemory(execution, spec, execution.args())) {

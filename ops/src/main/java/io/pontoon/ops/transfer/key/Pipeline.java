@@ -62,10 +62,14 @@ public final class Pipeline implements AutoCloseable {
 
   /** Waits for the reply, because a write without the run would pass the standby's fence. */
   private void nameRun() {
-    Reply reply = ask(Words.of("STANDBY", "WRITER", to.standbyRun()));
-    if (reply.isError()) {
+    try {
+      Reply reply = insist(Words.of("STANDBY", "WRITER", to.standbyRun()), true);
+      if (reply.isError()) {
+        throw new TargetFailure(to.place() + " answers STANDBY with: " + reply.utf8());
+      }
+    } catch (RuntimeException failed) {
       close();
-      throw new TargetFailure(to.place() + " answers STANDBY with: " + reply.utf8());
+      throw failed;
     }
   }
 

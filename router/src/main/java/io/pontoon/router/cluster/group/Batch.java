@@ -4,6 +4,7 @@ import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.BatchTimes;
+import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -108,11 +109,20 @@ public final class Batch {
   /** Until when the lane's decision on that round is awaited. */
   long decideBy;
 
+  /** The stamp of a standby's run, as it was at the first transmission. */
+  private int stamp;
+
   /** Whether it has a WATCH. */
   boolean hasWatch;
 
   /** Whether the last refusal was BUSY. */
   boolean busy;
+
+  /** The epoch for the next transmission. {@code present} is the loop's stamp. */
+  public long stampedEpoch(int present) {
+    stamp = transmission == 0 ? present : stamp;
+    return ordered ? epoch | (long) stamp << ClientBatch.STAMP_SHIFT : epoch;
+  }
 
   void open(long serial, boolean ordered, long now, long deadline, long epoch) {
     this.serial = serial;

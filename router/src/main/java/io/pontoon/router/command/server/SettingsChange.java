@@ -27,7 +27,6 @@ import java.util.function.Function;
  * the OK, through any router, is carried out under them. Used on one loop.
  */
 final class SettingsChange {
-
   private static final String UNCONFIRMED =
       "INDETERMINATE not all groups have confirmed the settings; they may still take effect";
 

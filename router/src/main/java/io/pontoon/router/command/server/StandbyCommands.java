@@ -12,8 +12,8 @@ import io.pontoon.router.status.ReplyValue;
 import io.pontoon.router.status.RouterFacts;
 import java.time.Instant;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** {@code STANDBY}: reads and changes the cluster's {@link Standby} state. */
@@ -36,10 +36,9 @@ final class StandbyCommands {
 
   private void get(ClientContext client, RespWriter to) {
     ClusterMap map = client.clusterClient().table().map();
-    to.array(4);
+    to.array(3);
     to.bulk(Standby.of(map.settings()).text());
     to.integer(facts.clock().wallMillis());
-    to.integer(TimeUnit.NANOSECONDS.toMillis(client.clusterClient().deadline()));
     to.integer(map.groups().stream().mapToInt(group -> group.replicas().size()).min().orElse(1));
   }
 
@@ -70,11 +69,7 @@ final class StandbyCommands {
         sink,
         reply ->
             new SettingsChange(
-                    settings ->
-                        new TreeMap<>(
-                            Standby.of(settings).serial() + 1 == next.serial()
-                                ? Map.of(Standby.SETTING, next.text())
-                                : Map.<String, String>of()),
+                    settings -> values(Standby.of(settings), next),
                     client.session(Consistency.STRONG),
                     facts,
                     () -> {},
@@ -84,12 +79,31 @@ final class StandbyCommands {
     return false;
   }
 
+  /** With the stamp among them, the reply waits until every group refuses the other runs. */
+  private static SortedMap<String, String> values(Standby present, Standby next) {
+    SortedMap<String, String> values = new TreeMap<>();
+    if (present.serial() + 1 == next.serial()) {
+      values.put(Standby.SETTING, next.text());
+      if (!Standby.isRoutine(next.text()) || next.run() != present.run()) {
+        values.put(Standby.STAMP_SETTING, Integer.toString(Standby.stamp(next.run())));
+      }
+    }
+    return values;
+  }
+
   private static void writer(Args args, ClientContext client, RespWriter to) {
-    if (!args.text(1).matches("[1-9][0-9]{0,17}")) {
+    long run = args.text(1).matches("[0-9]{1,18}") ? Long.parseLong(args.text(1)) : 0;
+    if (run == 0) {
       to.error("ERR value is not an integer or out of range");
-    } else if (hasRight(client, to)) {
-      client.state().standbyRun = Long.parseLong(args.text(1));
+    } else if (!hasRight(client, to)) {
+      return;
+    } else if (run > client.loop().standby().run()) {
+      client.clusterClient().mapIsStale();
+      to.error("TRYAGAIN this router does not know that run yet");
+    } else if (client.loop().standbyWriters().add(client, run)) {
       to.ok();
+    } else {
+      to.error("TRYAGAIN an earlier run still has commands in this router");
     }
   }
 

@@ -1,0 +1,88 @@
+package io.pontoon.ops.transfer;
+
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.transfer.key.Pipeline;
+import io.pontoon.ops.transfer.key.TransferException;
+import io.pontoon.ops.transfer.key.TransferReport;
+import io.pontoon.ops.transfer.key.ValuePieces;
+import io.pontoon.ops.transfer.key.Words;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Measures the commands that would load a dump, and asks a cluster whether it takes the largest.
+ * The limits depend on the memory and heap of its nodes and routers, so it gets reads of that size.
+ */
+@NullMarked
+final class Rehearsal implements ValuePieces.Sink {
+  private static final String PROBE = "pontoon:import";
+
+  /** No cluster has a lower limit. */
+  private static final int ALWAYS_TAKEN = 1 << 20;
+
+  private long longestString;
+  private long longestArgument;
+  private long longestCommand;
+
+  @Override
+  public void whole(byte[] payload) {
+    longestString = Math.max(longestString, payload.length);
+    moreUnawaited(List.of(payload));
+  }
+
+  @Override
+  public void first(byte[] payload) {
+    whole(payload);
+  }
+
+  @Override
+  public void more(List<byte[]> command, boolean isIdempotent) {
+    if (Words.keyword(command.getFirst()).equals("SETRANGE")) {
+      long offset = Long.parseLong(new String(command.get(2), StandardCharsets.US_ASCII));
+      longestString = Math.max(longestString, offset + command.get(3).length);
+    }
+    moreUnawaited(command);
+  }
+
+  @Override
+  public void moreUnawaited(List<byte[]> command) {
+    long bytes = 0;
+    for (byte[] word : command) {
+      bytes += word.length;
+      longestArgument = Math.max(longestArgument, word.length);
+    }
+    longestCommand = Math.max(longestCommand, bytes);
+  }
+
+  /** Throws if the cluster would refuse one of the commands for its size. */
+  void requireFit(Pipeline to) {
+    if (longestCommand <= ALWAYS_TAKEN) {
+      return;
+    }
+    List<String> limit = to.insist(Words.of("CONFIG", "GET", "proto-max-bulk-len"), true).lines();
+    if (limit.size() == 2 && longestArgument > Long.parseLong(limit.getLast())) {
+      throw refusal(longestArgument, "raise proto-max-bulk-len");
+    }
+    long lastBit = Math.max(0, 8 * longestString - 1);
+    if (isRefusal(to.insist(Words.of("GETBIT", PROBE, lastBit), true))) {
+      throw refusal(longestString, "raise memory.max to twice that");
+    }
+    byte[] rest = new byte[(int) Math.min(longestArgument, longestCommand - longestArgument)];
+    Reply reply =
+        to.insist(Words.of("SMISMEMBER", PROBE, new byte[(int) longestArgument], rest), true);
+    if (isRefusal(reply)) {
+      throw refusal(longestCommand, "it answers: " + reply.utf8());
+    }
+  }
+
+  private static boolean isRefusal(Reply reply) {
+    return reply.isError() && !reply.utf8().startsWith("WRONGTYPE");
+  }
+
+  private static TransferException refusal(long bytes, String remedy) {
+    return new TransferException(
+        "Pontoon keeps its keys, because it cannot take a value of %s bytes in the dump; %s"
+            .formatted(TransferReport.shown(bytes), remedy));
+  }
+}

@@ -340,6 +340,15 @@ groups:
       summary: The archive of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has no recent base.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveBaseOld?viewPanel=52465
       runbook: ops/docs/runbooks/ArchiveBaseOld.md
+  - alert: PontoonStandbyBehind
+    expr: (max by (namespace, service, cluster) (pontoon_health_problem{runbook="StandbyBehind"})) > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: The standby cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} is more than two minutes behind its source.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/StandbyBehind?viewPanel=90032
+      runbook: ops/docs/runbooks/StandbyBehind.md
   - alert: PontoonArchiveVerifyFailed
     expr: (max by (namespace, service, cluster) (pontoon_archive_enabled) > 0) and on (namespace, service) (max by (namespace, service) (label_replace(kube_job_status_start_time{job_name=~".+-verify-.+"} and on (namespace, job_name) kube_job_failed{condition="true"} == 1, "service", "$1-metrics", "job_name", "(.+)-verify-.+")) >= max by (namespace, service) (label_replace(kube_job_status_start_time{job_name=~".+-verify-.+"}, "service", "$1-metrics", "job_name", "(.+)-verify-.+")))
     labels:

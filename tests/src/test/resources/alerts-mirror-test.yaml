@@ -109,3 +109,20 @@ tests:
         runbook: ops/docs/runbooks/MirrorBehind.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/MirrorBehind?viewPanel=57994
   - {alertname: PontoonMirrorBehind, eval_time: 45m}
+# The import of the standby c stops for ten minutes. That of d only restarts.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_health_problem{cluster="c",runbook="StandbyBehind"}', values: '0x4 1x10 0x10'}
+  - {series: 'pontoon_health_problem{cluster="d",runbook="StandbyBehind"}', values: '0x4 1x2 0x18'}
+  - {series: 'pontoon_health_problem{cluster="d",runbook="Slow"}', values: '1x26'}
+  alert_rule_test:
+  - {alertname: PontoonStandbyBehind, eval_time: 8m}
+  - alertname: PontoonStandbyBehind
+    eval_time: 12m
+    exp_alerts:
+    - exp_labels: {cluster: c, severity: warning}
+      exp_annotations:
+        summary: The standby cluster c is more than two minutes behind its source.
+        runbook: ops/docs/runbooks/StandbyBehind.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/StandbyBehind?viewPanel=90032
+  - {alertname: PontoonStandbyBehind, eval_time: 20m}

@@ -1,7 +1,6 @@
 package io.pontoon.router.health;
 
 import io.pontoon.common.command.option.Standby;
-import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.router.health.Finding.Severity;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -51,8 +50,7 @@ public final class Diagnosis {
 
   /** A sentence that follows the summary of a standby. */
   private static String role(HealthFacts facts) {
-    ClusterMap map = facts.cluster().map();
-    Standby standby = map == null ? Standby.NONE : Standby.of(map.settings());
+    Standby standby = facts.standby();
     String lag = Phrases.count(Math.max(0, facts.now() - standby.cutTime() / 1_000), "second");
     return switch (standby.phase()) {
       case NONE, PROMOTED -> "";

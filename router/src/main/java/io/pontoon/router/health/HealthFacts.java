@@ -1,6 +1,7 @@
 package io.pontoon.router.health;
 
 import io.netty.util.NetUtil;
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.NodeVitals;
 import io.pontoon.common.protocol.RouterVitals;
@@ -100,5 +101,9 @@ public record HealthFacts(
         .filter(ClusterStatus.Answer::waitsForDisk)
         .map(answer -> nodeName(answer.node().id()))
         .toList();
+  }
+
+  Standby standby() {
+    return cluster().map() == null ? Standby.NONE : Standby.of(cluster().map().settings());
   }
 }

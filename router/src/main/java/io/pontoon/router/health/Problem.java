@@ -43,7 +43,8 @@ public enum Problem {
   BACKUP_OLD("BackupOld"),
   ARCHIVE_BEHIND("ArchiveBehind"),
   ARCHIVE_GAP("ArchiveGap"),
-  ARCHIVE_BASE_OLD("ArchiveBaseOld");
+  ARCHIVE_BASE_OLD("ArchiveBaseOld"),
+  STANDBY_BEHIND("StandbyBehind");
 
   private final String title;
 

@@ -3,6 +3,7 @@ package io.pontoon.router.health;
 import static io.pontoon.router.health.Finding.Severity.CRITICAL;
 import static io.pontoon.router.health.Finding.Severity.WARNING;
 
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.protocol.RouterVitals;
 import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.router.status.ArchiveView;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class UpkeepChecks {
   private static final Duration MOVE_STALL = Duration.ofMinutes(30);
+  private static final int STANDBY_LAG_SECONDS = 120;
 
   private UpkeepChecks() {}
 
@@ -38,6 +40,10 @@ final class UpkeepChecks {
     checkCertificates(facts, routers, findings);
     checkBackups(facts, routers, findings);
     checkArchive(facts, findings);
+    Standby standby = facts.standby();
+    if (standby.isStandby() && facts.now() - standby.cutTime() / 1_000 > STANDBY_LAG_SECONDS) {
+      findings.add(Problem.STANDBY_BEHIND, WARNING, "the standby is behind; read the import's log");
+    }
   }
 
   private static void checkVersions(HealthFacts facts, Findings findings) {

@@ -417,6 +417,12 @@ final class Alerts {
             "> " + Thresholds.BACKUP_AGE.dividedBy(speed).toSeconds()),
         "The archive of cluster " + NAME + " has no recent base.");
     warning(
+        "StandbyBehind",
+        5,
+        Condition.of(
+            max(CLUSTER, Q.gauge(MetricName.HEALTH_PROBLEM, "runbook=\"StandbyBehind\"")), "> 0"),
+        "The standby cluster " + NAME + " is more than two minutes behind its source.");
+    warning(
         "ArchiveVerifyFailed",
         0,
         newestVerificationFailed(),

@@ -97,6 +97,9 @@ abstract class AlertConditions extends Scenario {
           new Row("ArchiveBehind warning", it -> it.archive(90_000, 0, 0)),
           new Row("ArchiveGap warning", it -> it.archive(0, 0, 1)),
           new Row("ArchiveBaseOld warning", it -> it.archive(0, Duration.ofDays(3).toMillis(), 0)),
+          new Row(
+              "StandbyBehind warning",
+              it -> it.callWords(it.router(1), "STANDBY", "SET", "1 paused a b 7 0 0 0")),
           // The simulator has no TLS, so these rows set the certificate's expiry directly.
           new Row(
               "CertificateEnds critical",

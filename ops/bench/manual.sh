@@ -34,7 +34,11 @@ measure_section() {
       measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
       ;;
     continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
-    the-mirror) measure ops/bench/run mirror --rows lag,memory,catch-up --rate 5 --redis "$(redis)" ;;
+    the-mirror)
+      measure ops/bench/run mirror --rows lag,memory,catch-up --rate 5 --redis "$(redis)"
+      measure ops/bench/standby.py large
+      measure ops/bench/standby.py failover
+      ;;
     tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain,walks --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
     tiering-at-scale)
       measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000

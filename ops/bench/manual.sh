@@ -20,9 +20,9 @@ measure_section() {
         --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set set-16 get-16
       ;;
     three-zones)
-      measure ops/bench/run zones --redis "$(redis)" --from other,leader --chart ops/docs/zones.svg
-      measure ops/bench/run zones --redis "$(redis)" --from other,leader --shards 6
-      measure ops/bench/run zones --redis "$(redis)" --shards 6 --leaders spread
+      measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --from other,leader --chart ops/docs/zones.svg
+      measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --from other,leader --shards 6
+      measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --shards 6 --leaders spread
       measure ops/bench/run zone-pipeline
       ;;
     single-commands)

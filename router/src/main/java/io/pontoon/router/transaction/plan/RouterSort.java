@@ -12,6 +12,7 @@ import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.router.cluster.reply.Failure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -316,7 +317,7 @@ final class RouterSort {
     /** A key of another type counts as missing, so its error is no error of the SORT. */
     private void replied(byte[] reply) {
       boolean isValue = reply[0] == '$' && !ReplyScan.isNil(reply, 0);
-      if (ReplyScan.isError(reply, 0) && !ReplyScan.text(reply, 0).startsWith("WRONGTYPE")) {
+      if (ReplyScan.isError(reply, 0) && !Failure.ofReply(reply, 0).is(Failure.Kind.WRONGTYPE)) {
         then.accept(reply);
         return;
       }

@@ -170,7 +170,7 @@ final class Continuations {
   private boolean append(Run run, OpenEnd end, Step[] steps) {
     if (end.reads != null) {
       return appendReads(run, end, end.reads, steps);
-    } else if (Arrays.stream(steps).anyMatch(each -> each.bytes() > cluster.large().largeFrom())) {
+    } else if (Arrays.stream(steps).anyMatch(each -> each.bytes() > each.largeFrom())) {
       return false;
     } else if (!Arrays.stream(steps).allMatch(each -> each.is(StepTrait.READ))) {
       end.wroteAt = loop.now();

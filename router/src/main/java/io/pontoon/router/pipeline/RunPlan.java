@@ -87,6 +87,9 @@ final class RunPlan {
   private final StepTraits[] traits = new StepTraits[STEPS_MAX];
   private int routed;
 
+  /** Whether the first step may be sent in pieces, and so cannot use a reservation. */
+  private boolean beginsLarge;
+
   /** Routes up to {@code limit} of the first steps, as the input of the next choice. */
   void route(List<Step> steps, int limit, RouteTable routes) {
     clear();
@@ -98,7 +101,11 @@ final class RunPlan {
       }
       step.target(routes);
       boolean mayShare = !step.goesAlone && fits(step.group, step.traits());
-      bytes += mayShare ? step.bytes() : 0;
+      // Later steps could pass one that is sent in pieces, however small those are.
+      int size = mayShare ? step.bytes() : 0;
+      boolean isLarge = size > step.largeFrom();
+      beginsLarge |= isLarge && i == 0;
+      bytes += isLarge ? BYTES_MAX + 1 : size;
       if (!mayShare || (i > 0 && bytes > Math.min(BYTES_MAX, preferredBytes))) {
         return;
       }
@@ -111,6 +118,7 @@ final class RunPlan {
 
   void clear() {
     routed = 0;
+    beginsLarge = false;
   }
 
   /** Whether a step can be in one run with those that were added. */
@@ -184,7 +192,10 @@ final class RunPlan {
   /** Makes the chosen run a reserved one if it writes to one group, and all steps allow that. */
   void preferReserved() {
     boolean isLogged = kind == Kind.GROUP || (kind == Kind.ALONE && countReads() == 0);
-    if (isLogged && countCertain(countBeforeSliced()) >= count && !traits[0].has(FOLLOWS_RUN)) {
+    if (isLogged
+        && !beginsLarge
+        && countCertain(countBeforeSliced()) >= count
+        && !traits[0].has(FOLLOWS_RUN)) {
       kind = Kind.RESERVED;
     }
   }

@@ -159,6 +159,11 @@ public abstract class Step implements ReplySink {
     return CommandCodec.sizeBound(request.args());
   }
 
+  /** The size above which a step may be sent in pieces, which are not part of a run's batch. */
+  final int largeFrom() {
+    return request.client().clusterClient().large().largeFrom();
+  }
+
   /** Whether steps that arrive after this one was sent may follow it in its run. */
   final boolean mayBeContinued() {
     return mayBeContinued && request.reply().whole().delay == null;

@@ -87,6 +87,22 @@ final class LargeCommandsTest extends Scenario {
     world.watch().checkEqual();
   }
 
+  /** Only its messages make the block large, and it is within the size limit of a run. */
+  @Test
+  void aLaterCommandForAnotherGroupDoesNotPassALargeBlock() {
+    begin(1);
+    for (List<String> keys : List.of(List.of(one, two), List.of(two, one))) {
+      call(keyed("DEL <1> <2>"));
+      String block =
+          "MULTI; " + "PUBLISH news x; ".repeat(400) + "SET " + keys.getFirst() + " a; EXEC";
+      ask(router(1), block + "; SET " + keys.getLast() + " b", null);
+      for (int reads = 0; !call("EXISTS " + keys.getLast()).equals(":1"); reads++) {
+        assertTrue(reads < 10_000, "the later command is not executed");
+      }
+      check("EXISTS " + keys.getFirst(), ":1");
+    }
+  }
+
   @Test
   void eachKindOfCommandIsExecutedInItsClientsOrder() {
     begin(1);

@@ -34,7 +34,10 @@ public final class MachineRoom implements MemoryGuard {
   private static final long IDLE_NANOS = 1_000_000_000;
 
   /** A shared machine need not keep room for all of a heap that may never be used. */
-  private static final long SHARED_HEAP_MAX = 128 << 20;
+  private static final long SHARED_HEAP_MAX = 64 << 20;
+
+  /** How much of the margin may be taken in all. As much must remain free. */
+  private static final long OVERDRAFT_MAX = MARGIN_MIN / 4;
 
   /** The kernel counts a large block only once it is written, which takes up to this long. */
   private static final long WRITTEN_NANOS = 1_000_000_000;
@@ -52,17 +55,36 @@ public final class MachineRoom implements MemoryGuard {
   private volatile boolean isStopping;
 
   /** The result of the last measurement, and its time. */
-  private volatile long lastFree = Long.MAX_VALUE;
+  private volatile Left last = Left.UNKNOWN;
 
   private volatile long measuredAt;
 
   /** What may be taken before the next measurement. */
   private long credit;
 
+  /** What has been taken of the margin since the machine last had room. */
+  private long overdrawn;
+
   /** The last large block of each keyspace that has taken one lately. */
   private final Map<Object, Block> unwritten = new HashMap<>();
 
   private record Block(long bytes, long takenAt) {}
+
+  /**
+   * The memory that is left by two measures. The shared one has the smallest margin, because a
+   * large machine may always be nearly full of other programs, however little the node takes.
+   *
+   * @param own what the machine would have left if the node were alone
+   * @param shared what the system reports
+   */
+  private record Left(long own, long ownMargin, long shared) {
+    static final Left UNKNOWN = new Left(SystemMemory.UNKNOWN, 0, SystemMemory.UNKNOWN);
+
+    /** What is left beyond so many margins. */
+    long beyond(double margins) {
+      return Math.min(own - (long) (margins * ownMargin), shared - (long) (margins * MARGIN_MIN));
+    }
+  }
 
   public MachineRoom(Machine machine, boolean isTiered, Clock clock, Consumer<Exception> fatal) {
     this.machine = machine;
@@ -86,22 +108,27 @@ public final class MachineRoom implements MemoryGuard {
     return waiters.get() > 0;
   }
 
-  /**
-   * What data may take. It may use the heap's memory during a start, or data that the node has held
-   * might not load. So it may with tiering, which bounds it and needs that room only for a moment.
-   */
+  /** What data may take before a lane must wait. */
   private long free() {
-    return free(!isStarting && !isTiered);
+    return measureLeft(keepsHeap()).beyond(1);
   }
 
-  private long free(boolean keepsHeap) {
+  /**
+   * Data may use the heap's memory during a start, or data that the node has held might not load.
+   * So it may with tiering, which bounds it and needs that room only for a moment.
+   */
+  private boolean keepsHeap() {
+    return !isStarting && !isTiered;
+  }
+
+  private Left measureLeft(boolean keepsHeap) {
     long used = machine.bytes() == 0 ? 0 : machine.anonymousBytes().getAsLong();
     if (used == 0) {
-      return SystemMemory.UNKNOWN;
+      return Left.UNKNOWN;
     }
     long heap = keepsHeap ? machine.idleHeapBytes().getAsLong() : 0;
     long shared = machine.freeBytes().getAsLong() - Math.min(heap, SHARED_HEAP_MAX);
-    return Math.min(machine.bytes() - used - heap, shared) - margin;
+    return new Left(machine.bytes() - used - heap, margin, shared);
   }
 
   private NoRoomException shortage(long bytes) {
@@ -119,27 +146,30 @@ public final class MachineRoom implements MemoryGuard {
    */
   public boolean isNearlyFull(LongSupplier reusableBytes) {
     long now = clock.monotonicNanos();
-    if (Math.abs(now - measuredAt) > (lastFree < margin ? PAUSE_NANOS : IDLE_NANOS)) {
+    if (Math.abs(now - measuredAt) > (last.beyond(2) < 0 ? PAUSE_NANOS : IDLE_NANOS)) {
       measure(now);
     }
-    long free = lastFree;
-    return free < margin && free + reusableBytes.getAsLong() < margin;
+    long spare = last.beyond(2);
+    return spare < 0 && spare + reusableBytes.getAsLong() < 0;
   }
 
   private synchronized void measure(long now) {
     measuredAt = now;
-    lastFree = free();
-    credit = Math.clamp(lastFree, 0, credit);
+    last = measureLeft(keepsHeap());
+    credit = Math.clamp(last.beyond(1), 0, credit);
+    if (last.beyond(2) >= 0) {
+      overdrawn = 0;
+    }
   }
 
   /** What so many bytes of a snapshot lack. It must leave some room, so that no lane waits. */
   public long missingForSnapshot(long bytes) {
-    return isTiered ? 0 : Math.max(0, bytes + margin / 2 - free());
+    return isTiered ? 0 : Math.max(0, bytes - measureLeft(keepsHeap()).beyond(1.5));
   }
 
   /** Whether so many bytes fit, and leave so much room that no lane must wait. */
   public boolean hasSpare(long bytes) {
-    return bytes + margin / 2 <= free(!isStarting);
+    return bytes <= measureLeft(!isStarting).beyond(1.5);
   }
 
   @Override
@@ -152,12 +182,23 @@ public final class MachineRoom implements MemoryGuard {
     unwritten.remove(keyspace);
     unwritten.values().removeIf(block -> now - block.takenAt > WRITTEN_NANOS);
     measure(now);
-    long left = lastFree - bytes - unwritten.values().stream().mapToLong(Block::bytes).sum();
+    long left = last.beyond(1) - bytes - unwritten.values().stream().mapToLong(Block::bytes).sum();
     credit = Math.clamp(left, 0, margin / 4);
     if (left >= 0 && bytes > margin / 4) {
       unwritten.put(keyspace, new Block(bytes, now));
     }
-    return left >= 0;
+    return left >= 0 || overdraw(bytes);
+  }
+
+  /**
+   * A full node still admits commands such as EXPIRE, which may need a little memory. If its lane
+   * waited for that, no deletion could follow.
+   */
+  private boolean overdraw(long bytes) {
+    boolean fits =
+        overdrawn + bytes <= OVERDRAFT_MAX && bytes <= measureLeft(false).beyond(0) - OVERDRAFT_MAX;
+    overdrawn += fits ? bytes : 0;
+    return fits;
   }
 
   @Override

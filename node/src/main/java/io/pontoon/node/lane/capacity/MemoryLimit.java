@@ -46,6 +46,10 @@ public final class MemoryLimit {
   private final SizeLimits sizeLimits;
   private final ResidentMemory resident;
   private volatile Terms terms;
+
+  /** The size of a cache when its machine became full; 0 while the machine has room. */
+  private volatile long machineMax;
+
   private long configuredEpoch;
   private long hostedEpoch;
   private final EvictionBoard board = new EvictionBoard();
@@ -80,9 +84,19 @@ public final class MemoryLimit {
     return room;
   }
 
-  /** See {@link MachineRoom#isNearlyFull}. */
+  /**
+   * See {@link MachineRoom#isNearlyFull}. A cache stops growing instead, and evicts keys for new
+   * ones. It does not shrink, because another program's peak would then empty it.
+   */
   public boolean isMachineFull() {
-    return room != null && room.isNearlyFull(resident::slackBytes);
+    boolean isFull = room != null && room.isNearlyFull(resident::slackBytes);
+    if (!isFull || tier != null || !policy().evicts()) {
+      machineMax = 0;
+      return isFull;
+    } else if (machineMax == 0) {
+      machineMax = Math.max(1, settledBytes());
+    }
+    return false;
   }
 
   /** Whether some lane waits until the machine has memory. */
@@ -92,6 +106,10 @@ public final class MemoryLimit {
 
   /** The node's own bound on its data: {@code memory.max}, or with tiering its capacity. */
   public long ownMax() {
+    long reached = machineMax;
+    if (reached > 0 && (memoryMax == 0 || reached < memoryMax)) {
+      return reached;
+    }
     return tier == null ? memoryMax : tier.capacity(settledBytes(), usedBytes());
   }
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.tests.sim.SimNode;
 import io.pontoon.tests.sim.SimProcess.End;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -92,7 +94,7 @@ final class FullMachineTest extends TierScenario {
     assertTrue(health.contains("container of node " + full[0].id() + " is full; stop"), health);
 
     world.allowPauses();
-    takenBytes = MACHINE_BYTES - (10 << 20);
+    takenBytes = MACHINE_BYTES - (5 << 20);
     pass(2 * SECOND);
     write = ask(router(2), "SETRANGE padded 900000 x", null);
     world.after(20 * SECOND, () -> info = ask(router(2), "INFO default health", null));
@@ -105,6 +107,54 @@ final class FullMachineTest extends TierScenario {
     assertSame(process, full[0].processRun());
     assertFalse(call("INFO health").contains("MemoryFull"));
     world.watch().checkEqual();
+  }
+
+  /** Restarts all nodes on machines of which other programs take {@link #takenBytes}. */
+  private void shareMachines(long bytes) {
+    for (SimNode node : world.nodes()) {
+      node.machineBytes(bytes, () -> 1, () -> takenBytes);
+      node.restartWith(config -> config);
+    }
+    pass(4 * ELECTION_MILLIS * MILLI);
+  }
+
+  @Test
+  void aLargeMachineNeedsNoLargeMarginForOtherPrograms() {
+    startWithoutTiering();
+    takenBytes = 32 * MACHINE_BYTES - (100 << 20);
+    shareMachines(32 * MACHINE_BYTES);
+    check("SET first 1", "+OK");
+  }
+
+  @Test
+  void anExpiryOnAFullMachineDoesNotStopDeletions() {
+    startWithoutTiering();
+    shareMachines(MACHINE_BYTES);
+    check("SET padded " + value(1), "+OK");
+    takenBytes = MACHINE_BYTES - (15 << 20);
+    pass(2 * SECOND);
+    assertStarts("-OOM", call("SET another value"));
+    check("EXPIRE padded 100", ":1");
+    check("FLUSHALL", "+OK");
+  }
+
+  @Test
+  void aCacheOnAFullMachineEvictsForNewKeys() {
+    startWithoutTiering();
+    shareMachines(MACHINE_BYTES);
+    check("CONFIG SET maxmemory-policy allkeys-lru", "+OK");
+    write(0, KEYS / 2);
+    pass(SECOND);
+    long before = usedBytes(leader(1));
+    takenBytes = MACHINE_BYTES - (36 << 20);
+    pass(2 * SECOND);
+    assertTrue(usedBytes(leader(1)) > 0.9 * before, "the cache has shrunk");
+    for (int from = KEYS / 2; from < KEYS; from += 10) {
+      List<String> replies = callEach(from, from + 10, i -> "SET k" + i + " " + value(i));
+      assertEquals(Collections.nCopies(10, "+OK"), replies);
+      pass(50 * MILLI);
+    }
+    assertTrue(usedBytes(leader(1)) < 1.25 * before, usedBytes(leader(1)) + " after " + before);
   }
 
   /** As with a {@code memory.max} that is larger than the container. */

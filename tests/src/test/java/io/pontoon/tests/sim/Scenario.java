@@ -59,8 +59,13 @@ public abstract class Scenario {
             seed,
             new Settings(
                 nodeCount, routerCount, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
+    // A scenario's large commands would outlast its waits in the smallest pieces that a seed draws.
+    long pieceBytes = RouterConfig.defaults().get(RouterConfig.PIECE_BYTES);
     RouterConfig patient =
-        routerSettings.apply(plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
+        routerSettings.apply(
+            plan.routerConfig()
+                .with(RouterConfig.DEADLINE, 5_000)
+                .with(RouterConfig.PIECE_BYTES, pieceBytes));
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);
     boot(
         plan.with(

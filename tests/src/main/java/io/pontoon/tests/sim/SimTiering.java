@@ -147,7 +147,7 @@ public final class SimTiering {
     if (tier() == null || files.isEmpty() || node.loops().stream().anyMatch(world::isStalled)) {
       return false;
     }
-    if (flipsBits && TierAudit.hasMappedCells(node)) {
+    if (flipsBits && (TierAudit.hasMappedCells(node) || mayLoadIntoMappedCells())) {
       return false;
     }
     isDamaged = true;
@@ -165,6 +165,14 @@ public final class SimTiering {
       }
     }
     return true;
+  }
+
+  /**
+   * A snapshot that is being received may have such cells, in a keyspace that no replica has yet.
+   */
+  private boolean mayLoadIntoMappedCells() {
+    return ((SimDisk) node.disk().directory("snapshots"))
+        .list().stream().anyMatch(name -> name.endsWith(".received.part"));
   }
 
   boolean isDamaged() {

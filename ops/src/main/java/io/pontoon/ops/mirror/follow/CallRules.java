@@ -36,7 +36,7 @@ final class CallRules {
     };
   }
 
-  /** Gives up on the two forms that Pontoon accepts and other servers refuse. */
+  /** Gives up on the forms that other servers refuse, and on one that needs a RESP3 connection. */
   private static boolean same(RecordedCall call) {
     Args args = call.x.args;
     if (Set.of("xackdel", "xdelex").contains(call.name()) && !call.features.admits(call.x.spec())) {
@@ -45,6 +45,7 @@ final class CallRules {
     call.sendUnchanged();
     return switch (call.name()) {
       case "lrem" -> !args.is(1, Long.toString(Long.MIN_VALUE));
+      case "json.arrpop" -> args.count() < 3 || !args.is(1, "FORMAT");
       case "vadd" -> !args.is(1, "STORED") || call.features.profile().isPontoon();
       default -> true;
     };

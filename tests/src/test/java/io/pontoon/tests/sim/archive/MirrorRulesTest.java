@@ -68,6 +68,21 @@ final class MirrorRulesTest implements RuleProof.Replica {
     }
   }
 
+  /** The follower's connection has RESP2, in which that option is an error. */
+  @Test
+  void aPopWithAFormatIsNotForwarded() throws IOException {
+    try (RuleProof proof = new RuleProof(FollowerProfile.PONTOON, this)) {
+      proof.fill(Set.of("json"));
+      String key = LargeValueCalls.PREFIX + "json0";
+      // Each call draws its protocol.
+      for (int i = 0; i < 20; i++) {
+        proof.write(List.of("json.arrpop", key, "FORMAT", "EXPAND", "$.a"), false);
+        proof.cut();
+      }
+      proof.compare(Map.of());
+    }
+  }
+
   @Test
   void dailyCallsAreForwardedEvenToTheOldestFollower() throws IOException {
     FollowerProfile oldest =

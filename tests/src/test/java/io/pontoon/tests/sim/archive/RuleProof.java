@@ -67,7 +67,8 @@ final class RuleProof implements AutoCloseable {
               "zremrangebylex .*",
               "zremrangebyscore .*(0x|e999).*",
               "(bf|cf)\\.(m?add|insert|addnx|insertnx|del) .*",
-              "cms\\.incrby .* 4294967295.*",
+              "json\\.arrpop \\S+ format .*",
+              "xreadgroup .* streams .*?(?<stream>\\{t}\\S+) (.* )?\\k<stream> .*",
               "ts\\.del .*",
               "(ts\\.|series_add).*(1e308|inf).*"),
           Pattern.DOTALL);
@@ -102,6 +103,9 @@ final class RuleProof implements AutoCloseable {
 
   /** Whether XNACK may have released entries since the keys were filled. */
   private boolean hasReleased;
+
+  /** Whether a sketch may have a full counter since then, which any increment overflows. */
+  private boolean hasFullCounter;
 
   /** Whether the replica is not the server that the profile names. */
   private boolean isStranger;
@@ -184,6 +188,7 @@ final class RuleProof implements AutoCloseable {
 
   void fill(Set<String> groups) throws IOException {
     hasReleased = false;
+    hasFullCounter = false;
     for (int n = 0; n < 3; n++) {
       for (String each : groups) {
         calls.fill(each, n).forEach(words -> write(words, false));
@@ -238,6 +243,7 @@ final class RuleProof implements AutoCloseable {
     return !row.effects().mirror().forwards()
         || neverForwarded.contains(row.name())
         || WHOLE_CALLS.matcher(text).matches()
+        || (hasFullCounter && row.name().equals("cms.incrby"))
         || (isOlder && row.effects().mirror() == MirrorRule.PENDING && hasReleased);
   }
 
@@ -264,6 +270,8 @@ final class RuleProof implements AutoCloseable {
     List<String> its = keysOf(words);
     keys.addAll(its);
     hasReleased |= words.getFirst().equalsIgnoreCase("xnack");
+    hasFullCounter |=
+        words.getFirst().equalsIgnoreCase("cms.incrby") && words.contains("4294967295");
     if (!isInScript) {
       int flags = random.nextBoolean() ? CommandCodec.RESP3 : 0;
       archive.write(group, WrittenArchive.encode(rowOf(words), flags, argsOf(words)));

@@ -30,6 +30,7 @@ final class LockTimer implements Runnable {
 
   LockTimer(TransactionLoop loop) {
     this.loop = loop;
+    this.progressedAt = loop.now();
   }
 
   /** Called whenever the attempt has got locks; only the first call counts. */

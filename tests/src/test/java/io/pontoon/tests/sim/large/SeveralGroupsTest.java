@@ -42,6 +42,8 @@ final class SeveralGroupsTest extends Scenario {
   /** An estimate of the time that a move takes. */
   private long moveNanos = 10 * MILLI;
 
+  private long seed = TestSeed.FIRST_WORLD;
+
   /** The router's own commands with keys are the forms: scripts and WATCH. */
   @Test
   void everyCommandWithSeveralKeysHasACase() {
@@ -73,6 +75,13 @@ final class SeveralGroupsTest extends Scenario {
   @EnumSource
   void aboveLoweredLimits(Form form) {
     compare(form, 5_000, SMALLEST_PIECE);
+  }
+
+  /** The router of this seed has a negative monotonic clock, and a move refuses its first locks. */
+  @Test
+  void anAttemptWithoutProgressKeepsItsDeadline() {
+    seed = 3_668_480_813_000L;
+    compare(Form.ALONE, 5_000, SMALLEST_PIECE);
   }
 
   /** From 256 KiB on, an ordinary transaction stages values, in pieces of 512 KiB. */
@@ -110,7 +119,7 @@ final class SeveralGroupsTest extends Scenario {
 
   private void begin(int groups) {
     start(
-        TestSeed.FIRST_WORLD,
+        seed,
         groups,
         config ->
             config

@@ -7,6 +7,8 @@ import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.RunState;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class EarlyWatches {
+  private record Logged(long session, long seq) {}
+
   private EarlyWatches() {}
 
   /** Called when the replica has appended an entry. {@code origins} are those of its sections. */
@@ -26,6 +30,7 @@ final class EarlyWatches {
     }
     RunState runs = machine.runs();
     runs.beginLocks();
+    List<Logged> earlier = new ArrayList<>();
     LogPayload.Reader reader = new LogPayload.Reader();
     for (long index = replica.appliedIndex() + 1; index <= replica.lastIndex(); index++) {
       Entry entry = replica.entry(index);
@@ -43,15 +48,30 @@ final class EarlyWatches {
           BatchOrigin origin = isNew ? origins[section] : null;
           ByteWriter places = new ByteWriter(0);
           runs.addWrites(reader.commands(), places::putVarint);
+          Logged batch = new Logged(reader.session(), reader.seq());
           if (origin != null
               && asks(origin)
               && places.length() > 0
-              && !machine.slots().table().mustCheck(origin.epoch())) {
+              && !machine.slots().table().mustCheck(origin.epoch())
+              && replica.runs().keeps(machine, batch.session)
+              && isNext(batch, runs.nextExecuted(batch.session), earlier)) {
             origin.logged(places);
           }
+          earlier.add(batch);
         }
       }
     }
+  }
+
+  /**
+   * Whether a batch follows its session's applied and logged batches without a gap. Otherwise it is
+   * refused and resent, and a confirmed watch would be lost.
+   */
+  private static boolean isNext(Logged batch, long next, List<Logged> earlier) {
+    for (Logged each : earlier) {
+      next += next != 0 && each.session == batch.session && each.seq == next ? 1 : 0;
+    }
+    return next != 0 && batch.seq == next;
   }
 
   private static boolean changesUnnamedKeys(int section) {

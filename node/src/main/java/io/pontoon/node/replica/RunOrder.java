@@ -302,7 +302,8 @@ public final class RunOrder {
         && !keeps(machine, batch.session());
   }
 
-  private boolean keeps(KeyspaceStateMachine machine, long session) {
+  /** Whether the session outlasts the entries that are under way. */
+  boolean keeps(KeyspaceStateMachine machine, long session) {
     return machine.keepsSession(session, replica.stampNow(), OPEN_MILLIS, config.sessionLimits());
   }
 

@@ -10,6 +10,7 @@ import io.pontoon.common.config.choice.LeaderPlacement;
 import io.pontoon.tests.sim.base.LinkShape;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** A scenario in which all machines are far apart, and one client stays at the first router. */
 abstract class DistantScenario extends Scenario {
@@ -36,6 +37,10 @@ abstract class DistantScenario extends Scenario {
 
   /** {@code isNear}: whether the routers have no delay to the first group's leader. */
   final void start(Layout layout, boolean isNear) {
+    start(layout, isNear, UnaryOperator.identity());
+  }
+
+  final void start(Layout layout, boolean isNear, UnaryOperator<NodeConfig> settings) {
     int groups = layout == Layout.ONE_GROUP ? 1 : 2;
     LeaderPlacement leaders =
         layout == Layout.TWO_LEADERS ? LeaderPlacement.SPREAD : LeaderPlacement.AUTO;
@@ -47,7 +52,8 @@ abstract class DistantScenario extends Scenario {
           seed,
           groups,
           config ->
-              config
+              settings
+                  .apply(config)
                   .with(NodeConfig.RAFT_ELECTION_TIMEOUT, 1_000)
                   .with(PlacementConfig.LEADERS, leaders));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +89,16 @@ final class EarlyWatchTest extends DistantScenario {
     pass(TRIP / 8);
     finish(send("WATCH " + first));
     assertEquals(":0", finish(send("LLEN " + first)));
+  }
+
+  /** The group refuses the batch of an expired session, and the router resends it in a new one. */
+  @Test
+  void aWatchSurvivesTheExpiryOfItsRoutersSession() {
+    start(Layout.ONE_GROUP, true, config -> config.with(NodeConfig.SESSION_EXPIRY, 5_000));
+    pass(6 * SECOND);
+    finish(change());
+    finish(send("WATCH " + first));
+    assertTrue(executes(), "EXEC has returned nil for an unchanged key");
   }
 
   @Test

@@ -209,6 +209,21 @@ public final class Sessions {
     return sessions.containsKey(id);
   }
 
+  /**
+   * The sequence number of the session's next batch, or 0 if that batch might not be executed. It
+   * leaves the order of use unchanged, because that is replicated.
+   */
+  public long nextExecuted(long id) {
+    for (Map.Entry<Long, Session> newest : sessions.sequencedEntrySet().reversed()) {
+      if (newest.getKey() == id) {
+        Session session = newest.getValue();
+        boolean isRefused = session.redirected || session.givenUp.higher(session.lastSeq) != null;
+        return isRefused ? 0 : session.lastSeq + 1;
+      }
+    }
+    return 0;
+  }
+
   /** Whether a command of this session was redirected; then all that follow are, too. */
   public boolean isRedirected(long id) {
     Session session = sessions.get(id);

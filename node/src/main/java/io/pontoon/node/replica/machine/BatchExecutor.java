@@ -227,7 +227,7 @@ final class BatchExecutor {
     this.predecessors = new Predecessors(sessions);
     this.large = new LargeCommand(table, state.uploads);
     this.lateReplies = new LateReplies(blocked);
-    this.runs = new RunState(table, transactions, blocked, keyspace, lateReplies);
+    this.runs = new RunState(table, transactions, blocked, keyspace, state.sessions, lateReplies);
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.accounting = new ReplyAccounting(replies, longReplies, state);

@@ -14,6 +14,7 @@ import io.pontoon.node.blocked.LinkedKeys;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LateReplies;
 import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.run.Footprint;
 import io.pontoon.node.run.RecentChanges;
 import io.pontoon.node.run.Reservations;
@@ -43,6 +44,7 @@ public final class RunState {
   private final Transactions transactions;
   private final RecentChanges changes;
   private final BlockedCommands blocked;
+  private final Sessions sessions;
   private final LinkedKeys linked;
   private final LinkForecast links;
   private final Reservations reservations = new Reservations();
@@ -65,10 +67,12 @@ public final class RunState {
       Transactions transactions,
       BlockedCommands blocked,
       Keyspace keyspace,
+      Sessions sessions,
       LateReplies lateReplies) {
     this.earlyPops = new EarlyPops(table, blocked, transactions::locks, lateReplies::signal);
     this.links = new LinkForecast(table, keyspace);
     this.blocked = blocked;
+    this.sessions = sessions;
     this.linked = blocked.linked();
     this.table = table;
     this.compound = new CompoundCommand(table);
@@ -115,6 +119,11 @@ public final class RunState {
     }
     Footprint keys = footprint.of(spec, flags, read);
     return reservations.hides(keys, applied) || unapplied.conflicts(keys, applied);
+  }
+
+  /** See {@link Sessions#nextExecuted}. */
+  public long nextExecuted(long session) {
+    return sessions.nextExecuted(session);
   }
 
   public LinkForecast links() {

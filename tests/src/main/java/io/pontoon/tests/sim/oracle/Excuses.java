@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotChange;
@@ -74,7 +75,8 @@ final class Excuses {
       boolean isWatch = CommandCodec.id(commands.bytes(), at) == WATCH;
       at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
       for (int key = 2; isWatch && args.is(1, "-") && key < args.count(); key++) {
-        resentAt.put(args.text(key), world.now());
+        int prefix = Database.prefixLength(args.array(), args.offset(key), args.length(key));
+        resentAt.put(args.text(key).substring(prefix), world.now());
       }
     }
   }

@@ -55,6 +55,7 @@ public final class SmallDisks {
 
   /** Other clients must have left. The disks are unbounded again afterwards. */
   public void check() {
+    stopEviction();
     shrink();
     fill();
     world.say(() -> "the cluster is full, and restarts");
@@ -75,6 +76,14 @@ public final class SmallDisks {
     }
     client.hangUp();
     world.nodes().forEach(node -> node.disk().resize(Long.MAX_VALUE));
+  }
+
+  /** A memory fault may have left a policy with which the cluster evicts and never refuses. */
+  private void stopEviction() {
+    ClusterMap map = world.newestMap();
+    if (map != null && map.settings().find("maxmemory-policy").isPresent()) {
+      insist("CONFIG SET maxmemory-policy noeviction");
+    }
   }
 
   private List<String> slice(int from) {

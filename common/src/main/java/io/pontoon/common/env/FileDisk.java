@@ -24,10 +24,12 @@ final class FileDisk implements Disk {
 
   private final Path directory;
   private final FileChannel lock; // null for a directory below a locked one
+  private final DirectorySpace space;
 
-  private FileDisk(Path directory, FileChannel lock) {
+  private FileDisk(Path directory, FileChannel lock, DirectorySpace space) {
     this.directory = directory;
     this.lock = lock;
+    this.space = space;
   }
 
   static FileDisk lock(Path directory) throws IOException {
@@ -37,7 +39,7 @@ final class FileDisk implements Disk {
       channel.close();
       throw new DirectoryLockedException(directory.toString());
     }
-    return new FileDisk(directory, channel);
+    return new FileDisk(directory, channel, DirectorySpace.of(directory));
   }
 
   /**
@@ -146,7 +148,7 @@ final class FileDisk implements Disk {
       syncDirectory();
     }
     PrivateFiles.restrict(below);
-    return new FileDisk(below, null);
+    return new FileDisk(below, null, DirectorySpace.of(below));
   }
 
   @Override
@@ -156,12 +158,12 @@ final class FileDisk implements Disk {
 
   @Override
   public long freeBytes() {
-    return directory.toFile().getUsableSpace();
+    return space.freeBytes();
   }
 
   @Override
   public long totalBytes() {
-    return directory.toFile().getTotalSpace();
+    return space.totalBytes();
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.pontoon.ops.cli;
 
-import java.io.IOException;
+import io.pontoon.common.env.DirectorySpace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +18,6 @@ final class TempDirectory {
 
   /** The beginning of that description, for a tool that loads groups. */
   static final String FOR_VALUES = "Where values that do not fit into memory are kept";
-
-  private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
   private TempDirectory() {}
 
@@ -52,19 +49,11 @@ final class TempDirectory {
             .filter(directory -> Files.isDirectory(directory) && Files.isWritable(directory))
             .toList();
     return Stream.of(
-            writable.stream().filter(TempDirectory::isOnDisk),
+            writable.stream().filter(directory -> !DirectorySpace.isInMemory(directory)),
             writable.stream(),
             candidates.stream())
         .flatMap(directories -> directories)
         .findFirst()
         .orElseThrow();
-  }
-
-  private static boolean isOnDisk(Path directory) {
-    try {
-      return !IN_MEMORY.contains(Files.getFileStore(directory).type());
-    } catch (IOException unknown) {
-      return true; // Some containers hide the mount table.
-    }
   }
 }

@@ -1,6 +1,6 @@
 package io.pontoon.node.lane.capacity;
 
-import io.pontoon.common.metrics.SystemMemory;
+import io.pontoon.common.env.SystemMemory;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 

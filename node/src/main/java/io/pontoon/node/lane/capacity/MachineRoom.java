@@ -1,7 +1,7 @@
 package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.Clock;
-import io.pontoon.common.metrics.SystemMemory;
+import io.pontoon.common.env.SystemMemory;
 import io.pontoon.node.store.cold.ColdTier;
 import io.pontoon.node.store.cold.MemoryGuard;
 import io.pontoon.node.store.memory.ColdReadError;

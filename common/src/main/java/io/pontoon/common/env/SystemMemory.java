@@ -1,4 +1,4 @@
-package io.pontoon.common.metrics;
+package io.pontoon.common.env;
 
 import java.io.IOException;
 import java.nio.file.Files;

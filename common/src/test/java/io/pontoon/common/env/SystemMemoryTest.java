@@ -1,4 +1,4 @@
-package io.pontoon.common.metrics;
+package io.pontoon.common.env;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

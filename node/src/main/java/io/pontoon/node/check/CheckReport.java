@@ -37,7 +37,7 @@ public record CheckReport(
   public record Keys(long checked, int groups, List<Integer> unchecked, List<DamagedKey> damaged) {}
 
   /** {@code finding} has the key's name and database. */
-  public record DamagedKey(int group, io.pontoon.node.store.Finding finding) {}
+  public record DamagedKey(int group, io.pontoon.node.store.check.Finding finding) {}
 
   /** The saved map in three numbers. */
   public record MapSummary(long epoch, int nodes, int groups) {}

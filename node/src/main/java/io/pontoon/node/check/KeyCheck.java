@@ -10,7 +10,7 @@ import io.pontoon.node.replica.OfflineReplica;
 import io.pontoon.node.server.KeyspaceStateMachines;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotStore;
-import io.pontoon.node.store.Finding;
+import io.pontoon.node.store.check.Finding;
 import io.pontoon.node.wal.ReadOnlyWal;
 import io.pontoon.node.wal.WalConfig;
 import io.pontoon.node.wal.WalGroup;

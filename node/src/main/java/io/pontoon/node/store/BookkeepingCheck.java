@@ -25,7 +25,7 @@ public final class BookkeepingCheck {
   private final Keyspace keyspace;
   private final KeyIndex index;
   private final DatabaseSizes databases;
-  private final List<Finding> findings = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
   private final long[] keys = new long[Database.ALL];
   private final long[] expiring = new long[Database.ALL];
   private long detached;
@@ -54,11 +54,17 @@ public final class BookkeepingCheck {
     return slots;
   }
 
-  public static List<Finding> run(Keyspace keyspace, BitSet usedSlots) {
+  /** Whether the index of an entry's type, if it has one, agrees with the entry. */
+  public static boolean isIndexed(Keyspace keyspace, long entry) {
+    return keyspace.writer().indexes().describes(keyspace.cell(entry));
+  }
+
+  /** Returns a description of each difference. */
+  public static List<String> run(Keyspace keyspace, BitSet usedSlots) {
     BookkeepingCheck check = new BookkeepingCheck(keyspace);
     usedSlots.stream().forEach(check::countSlot);
     check.compareTotals();
-    return check.findings;
+    return check.problems;
   }
 
   private void countSlot(int slot) {
@@ -158,8 +164,7 @@ public final class BookkeepingCheck {
 
   private void compare(String what, long stated, long counted) {
     if (stated != counted) {
-      String problem = what + ": " + stated + " are recorded, and " + counted + " were counted";
-      findings.add(Finding.of(Finding.Kind.BOOKKEEPING, problem));
+      problems.add(what + ": " + stated + " are recorded, and " + counted + " were counted");
     }
   }
 }

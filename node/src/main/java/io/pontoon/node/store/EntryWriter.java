@@ -11,6 +11,7 @@ import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.KeyObserver;
+import io.pontoon.node.store.index.RunningDigest;
 import io.pontoon.node.store.index.Stub;
 import io.pontoon.node.store.index.Traffic;
 import io.pontoon.node.store.index.ValueType;

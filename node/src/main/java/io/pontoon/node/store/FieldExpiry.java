@@ -28,16 +28,16 @@ import java.util.function.Consumer;
  */
 public final class FieldExpiry {
   /** Beside the form of a hash that lies in a cell. */
-  static final int FIELDS_EXPIRE = 4;
+  public static final int FIELDS_EXPIRE = 4;
 
   /** How much longer the head in a cell is then. */
   private static final int KEY_EXPIRY = 8;
 
   private static final int PAGED_EXPIRY = KEY_EXPIRY + 8;
-  static final int TIMES = Hashes.PAGED_HEAD + KEY_EXPIRY;
+  public static final int TIMES = Hashes.PAGED_HEAD + KEY_EXPIRY;
 
   /** In the root of the times: how many there are. */
-  static final int COUNT = Pages.ID + 8;
+  public static final int COUNT = Pages.ID + 8;
 
   private static final byte[] NONE = {};
 
@@ -55,7 +55,7 @@ public final class FieldExpiry {
   }
 
   /** The length of what stands before the fields of a hash in a cell. */
-  static int head(int firstByte) {
+  public static int head(int firstByte) {
     return Hashes.HEAD + (firstByte & FIELDS_EXPIRE) * (KEY_EXPIRY / FIELDS_EXPIRE);
   }
 

@@ -34,21 +34,21 @@ import java.util.function.LongConsumer;
  * one {@link Keyspace}.
  */
 public final class Hashes {
-  static final int LISTPACK = 0;
-  static final int HASHTABLE = 1;
+  public static final int LISTPACK = 0;
+  public static final int HASHTABLE = 1;
   private static final int PAGED = Pages.PAGED;
 
-  static final int FIELDS = 1;
-  static final int HEAD = 3;
+  public static final int FIELDS = 1;
+  public static final int HEAD = 3;
 
   private static final byte[] EMPTY = new byte[HEAD];
 
   private static final int ID = Pages.ID;
-  static final int PAGED_FIELDS = 9;
-  static final int PAGES = 17;
-  static final int LOAD = 21;
-  static final int SEED = 29;
-  static final int PAGED_HEAD = 37;
+  public static final int PAGED_FIELDS = 9;
+  public static final int PAGES = 17;
+  public static final int LOAD = 21;
+  public static final int SEED = 29;
+  public static final int PAGED_HEAD = 37;
 
   /** A hashtable longer than this goes to pages, and comes back when it is half as long. */
   private static final int CELL_BYTES = 1024;
@@ -290,7 +290,7 @@ public final class Hashes {
   }
 
   /** The page of a field's hash among so many. */
-  static int pageOf(long hash, int pages) {
+  public static int pageOf(long hash, int pages) {
     int half = Integer.highestOneBit(pages);
     int page = (int) hash & 2 * half - 1;
     return page < pages ? page : page & half - 1;
@@ -448,7 +448,7 @@ public final class Hashes {
   }
 
   /** What a field counts for its page: one that is longer than a page would not be split. */
-  static long load(long bytes) {
+  public static long load(long bytes) {
     return Math.min(bytes, PAGE_BYTES);
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.node.store;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.UnseenUses;
 import io.pontoon.node.store.memory.KeyHash;
 
 /**

@@ -14,6 +14,7 @@ import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.HiddenSlots;
+import io.pontoon.node.store.index.KeyGuard;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.store.index.Stub;

@@ -32,20 +32,20 @@ public final class Lists {
   /** The counted work of comparing an element in its page with an argument. */
   public static final int STEPS_OF_COMPARISON = 2;
 
-  static final int IN_CELL = 0;
+  public static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
-  static final int ELEMENTS = 1;
-  static final int HEAD = 5;
+  public static final int ELEMENTS = 1;
+  public static final int HEAD = 5;
   private static final byte[] EMPTY = new byte[HEAD];
 
   private static final int ID = Pages.ID;
-  static final int PAGED_ELEMENTS = 9;
-  static final int PAGES = 17;
+  public static final int PAGED_ELEMENTS = 9;
+  public static final int PAGES = 17;
   private static final int BOUND = 21;
   private static final int NEXT = 25;
-  static final int HEIGHT = 29;
-  static final int ROOT = 30;
+  public static final int HEIGHT = 29;
+  public static final int ROOT = 30;
 
   private static final int ENTRY = 4 + 8;
 
@@ -53,7 +53,7 @@ public final class Lists {
   private static final int FAN_OUT = 64;
 
   /** Enough for more elements than memory holds. */
-  static final int HEIGHT_MAX = 12;
+  public static final int HEIGHT_MAX = 12;
 
   /** A list longer than this goes to pages, and comes back when it is half as long. */
   private static final int CELL_BYTES = 1024;

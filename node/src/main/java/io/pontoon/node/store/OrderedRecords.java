@@ -25,10 +25,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class OrderedRecords {
-  static final int SIZE = Pages.HEAD;
-  static final int LAST = SIZE + Long.BYTES;
+  public static final int SIZE = Pages.HEAD;
+  public static final int LAST = SIZE + Long.BYTES;
   private static final int TAG = LAST + Long.BYTES;
-  static final int HEAD = TAG + Long.BYTES;
+  public static final int HEAD = TAG + Long.BYTES;
   private static final int CELL_BYTES_MAX = 1024;
   private static final byte[] EMPTY = new byte[HEAD];
 

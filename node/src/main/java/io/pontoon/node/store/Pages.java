@@ -8,6 +8,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.PageIds;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.KeyHash;
@@ -30,7 +31,7 @@ import java.util.function.LongPredicate;
  */
 public final class Pages {
   /** The length of a page's name. */
-  static final int NAME = 2 + 8 + 4;
+  public static final int NAME = 2 + 8 + 4;
 
   /**
    * The first byte of a value that lies in pages, whatever its type; their id stands at {@link
@@ -88,7 +89,7 @@ public final class Pages {
   }
 
   /** Where the index has the pages of a slot. */
-  static int part(int slot) {
+  public static int part(int slot) {
     return Slots.COUNT + slot;
   }
 
@@ -111,7 +112,7 @@ public final class Pages {
     }
   }
 
-  static long id(byte[] name, int offset) {
+  public static long id(byte[] name, int offset) {
     long id = 0;
     for (int i = 2; i < 10; i++) {
       id = id << 8 | name[offset + i] & 0xff;
@@ -153,7 +154,7 @@ public final class Pages {
   }
 
   /** As {@link #find}, but it counts as no work and leaves no trace. */
-  long peek(int slot, long id, int page) {
+  public long peek(int slot, long id, int page) {
     name(slot, id, page);
     return index.find(part(slot), index.hash(name, 0, NAME), name, 0, NAME);
   }
@@ -435,7 +436,7 @@ public final class Pages {
   }
 
   /** The pages below this number remain to be freed for an entry that marks them. */
-  int detachedBound(long mark) {
+  public int detachedBound(long mark) {
     return Integer.reverseBytes(NativeMemory.getInt(Cell.valueAt(arena.address(mark))));
   }
 

@@ -30,13 +30,13 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Owned by one {@link SortedSets}.
  */
-final class ScoreTree {
+public final class ScoreTree {
   // From where the tree's part of the value begins.
-  static final int PAGES = 0;
-  static final int BOUND = PAGES + 4;
+  public static final int PAGES = 0;
+  public static final int BOUND = PAGES + 4;
   private static final int NEXT = BOUND + 4;
-  static final int HEIGHT = NEXT + 4;
-  static final int ROOT = HEIGHT + 1;
+  public static final int HEIGHT = NEXT + 4;
+  public static final int ROOT = HEIGHT + 1;
 
   private static final int ELEMENTS = 4;
   private static final int KEY = ELEMENTS + 8;
@@ -51,7 +51,7 @@ final class ScoreTree {
   private static final int MEMBER_OVERHEAD = Scores.BYTES_MAX + 5;
 
   /** Enough for more members than memory holds. */
-  static final int HEIGHT_MAX = 24;
+  public static final int HEIGHT_MAX = 24;
 
   /** A visit that has read so many pages will probably read more. */
   private static final int PREFETCHED_AFTER = 4;

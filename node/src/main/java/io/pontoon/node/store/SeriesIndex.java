@@ -6,6 +6,7 @@ import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.series.Label;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Effort;
+import io.pontoon.node.store.index.TypeIndex;
 import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.table.Column;

@@ -19,9 +19,9 @@ import io.pontoon.node.store.memory.NativeMemory;
  * is being visited, is read from here until the next change. Owned by one {@link Keyspace}.
  */
 public final class Sets {
-  static final int INTSET = 3;
+  public static final int INTSET = 3;
 
-  static final int WIDTH = 1;
+  public static final int WIDTH = 1;
   private static final int HEAD = 2;
   private static final byte[] EMPTY = {INTSET, 2};
 

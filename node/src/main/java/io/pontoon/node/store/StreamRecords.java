@@ -17,36 +17,36 @@ import java.util.function.BooleanSupplier;
  * OrderedBytes}, of which the first values are its key. In a small stream they lie in its cell, in
  * a large one in a {@link ScoreTree} in which the kind is the score. Owned by one {@link Streams}.
  */
-final class StreamRecords {
+public final class StreamRecords {
   /** By the least id that may be in it: the number of a page of entries. */
-  static final int PAGES = 0;
+  public static final int PAGES = 0;
 
   /** By name. */
-  static final int GROUPS = 1;
+  public static final int GROUPS = 1;
 
   /** By group and name. */
-  static final int CONSUMERS = 2;
+  public static final int CONSUMERS = 2;
 
   /** By group and consumer: its name. */
-  static final int NAMES = 3;
+  public static final int NAMES = 3;
 
   /** By group, consumer and id; for a released entry by group, no consumer, position and id. */
-  static final int OF_CONSUMER = 4;
+  public static final int OF_CONSUMER = 4;
 
   /** By group and id: the consumer, and when and how often it got the entry. */
-  static final int PENDING = 5;
+  public static final int PENDING = 5;
 
   /** One record: the limits and counters of {@link StreamProducers}. */
-  static final int IDEMPOTENCE = 6;
+  public static final int IDEMPOTENCE = 6;
 
   /** By producer and idempotent id: the entry's id. */
-  static final int MESSAGES = 7;
+  public static final int MESSAGES = 7;
 
   /** By producer, entry and idempotent id: nothing more. */
-  static final int OF_PRODUCER = 8;
+  public static final int OF_PRODUCER = 8;
 
   /** By entry, producer and idempotent id: nothing more. */
-  static final int BY_AGE = 9;
+  public static final int BY_AGE = 9;
 
   private static final int STEPS_OF_SEARCH = 100;
 

@@ -43,23 +43,23 @@ public final class Streams {
 
   private static final int EXAMINED_EVERY = 16;
 
-  static final int IN_CELL = 0;
+  public static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
   private static final int ID = Pages.ID;
-  static final int LENGTH = 9;
-  static final int LAST_ID = 17;
+  public static final int LENGTH = 9;
+  public static final int LAST_ID = 17;
   private static final int DELETED_ID = 33;
   private static final int ADDED = 49;
-  static final int NEXT_GROUP = 57;
-  static final int ENTRY_BYTES = 61;
-  static final int LAST_PAGE = ENTRY_BYTES;
-  static final int HEAD = 65;
+  public static final int NEXT_GROUP = 57;
+  public static final int ENTRY_BYTES = 61;
+  public static final int LAST_PAGE = ENTRY_BYTES;
+  public static final int HEAD = 65;
 
-  static final int PAGES = HEAD;
+  public static final int PAGES = HEAD;
   private static final int BOUND = 69;
   private static final int NEXT = 73;
-  static final int PAGED_HEAD = 77;
+  public static final int PAGED_HEAD = 77;
 
   /** A stream longer than this goes to pages, and comes back when it is half as long. */
   private static final int CELL_BYTES = 1024;

@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Effort;
+import io.pontoon.node.store.index.TypeIndex;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.Compactor;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.pontoon.node.store;
 
 import io.pontoon.node.store.cold.HeldFiles;
+import io.pontoon.node.store.cold.JournalLog;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Stub;

@@ -4,6 +4,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.TypeIndex;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.LinkedHashSet;

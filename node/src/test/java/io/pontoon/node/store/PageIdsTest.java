@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.node.store.index.PageIds;
 import io.pontoon.node.store.staging.StagedValues;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.node.command.key.KeyspaceCheck;
-import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.check.Finding;
 import io.pontoon.tests.sim.base.SimFailure;
 import java.util.List;
 import java.util.function.Supplier;

@@ -6,7 +6,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link DataType} for arrays. */

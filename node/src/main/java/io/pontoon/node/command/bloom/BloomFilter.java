@@ -10,7 +10,7 @@ import io.pontoon.node.command.string.MurmurHash;
 import io.pontoon.node.command.type.SparsePages;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;

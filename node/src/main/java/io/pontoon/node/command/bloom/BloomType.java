@@ -9,7 +9,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -5,10 +5,10 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
-import io.pontoon.node.store.HashCheck;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.HashCheck;
+import io.pontoon.node.store.check.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /**

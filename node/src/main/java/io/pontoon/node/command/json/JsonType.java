@@ -9,7 +9,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import io.pontoon.node.store.json.DocumentCheck;
 import io.pontoon.node.store.json.JsonDocument;
 import io.pontoon.node.store.json.JsonNode;

@@ -2,8 +2,8 @@ package io.pontoon.node.command.key;
 
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.check.Finding;
 import io.pontoon.node.store.encoding.DamagedValueException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

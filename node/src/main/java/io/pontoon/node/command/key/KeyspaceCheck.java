@@ -1,10 +1,10 @@
 package io.pontoon.node.command.key;
 
 import io.pontoon.node.store.BookkeepingCheck;
-import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.OwnershipCheck;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.Finding;
+import io.pontoon.node.store.check.OwnershipCheck;
+import io.pontoon.node.store.check.StoredValue;
 import io.pontoon.node.store.encoding.DamagedValueException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,7 +34,10 @@ public final class KeyspaceCheck {
    */
   public static List<Finding> run(Keyspace keyspace) {
     BitSet slots = BookkeepingCheck.usedSlots(keyspace);
-    List<Finding> findings = new ArrayList<>(BookkeepingCheck.run(keyspace, slots));
+    List<Finding> findings = new ArrayList<>();
+    for (String problem : BookkeepingCheck.run(keyspace, slots)) {
+      findings.add(Finding.of(Finding.Kind.BOOKKEEPING, problem));
+    }
     slots.stream()
         .filter(slot -> !keyspace.hidden().contains(slot))
         .forEach(slot -> findings.addAll(OwnershipCheck.run(keyspace, slot, KeyspaceCheck::check)));

@@ -9,7 +9,7 @@ import io.pontoon.common.series.Samples;
 import io.pontoon.common.series.SeriesOptions;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.SeriesIndex;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

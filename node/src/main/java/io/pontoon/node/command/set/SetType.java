@@ -5,9 +5,9 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
-import io.pontoon.node.store.HashCheck;
 import io.pontoon.node.store.Sets;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.HashCheck;
+import io.pontoon.node.store.check.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link DataType} for sets. */

@@ -4,7 +4,7 @@ import static io.pontoon.node.command.sketch.SketchValue.PAGE;
 import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.store.Pages;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 

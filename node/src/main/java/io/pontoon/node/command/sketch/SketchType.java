@@ -10,7 +10,7 @@ import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -3,8 +3,8 @@ package io.pontoon.node.command.stream;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
-import io.pontoon.node.store.StoredValue;
-import io.pontoon.node.store.StreamCheck;
+import io.pontoon.node.store.check.StoredValue;
+import io.pontoon.node.store.check.StreamCheck;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link DataType} for streams. */

@@ -5,7 +5,7 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import io.pontoon.node.store.encoding.Numbers;
 import io.pontoon.node.store.index.ValueType;
 import org.jspecify.annotations.NullMarked;

@@ -4,7 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /**

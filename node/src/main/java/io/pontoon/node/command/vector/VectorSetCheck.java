@@ -2,8 +2,8 @@ package io.pontoon.node.command.vector;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
-import io.pontoon.node.store.StoredValue;
-import io.pontoon.node.store.TreeCheck;
+import io.pontoon.node.store.check.StoredValue;
+import io.pontoon.node.store.check.TreeCheck;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -10,7 +10,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.store.KeyGuard;
+import io.pontoon.node.store.index.KeyGuard;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.pontoon.node.search.document;
 
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.SearchException;
-import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.OwnershipCheck;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.Finding;
+import io.pontoon.node.store.check.OwnershipCheck;
+import io.pontoon.node.store.check.StoredValue;
 import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.DocumentCheck;

@@ -5,7 +5,7 @@ import static io.pontoon.node.store.json.DocumentPages.NONE;
 import static io.pontoon.node.store.json.DocumentPages.getInt;
 
 import io.pontoon.node.store.Pages;
-import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.check.StoredValue;
 import io.pontoon.node.store.json.text.JsonStrings;
 import io.pontoon.node.store.json.text.JsonText;
 import io.pontoon.node.store.memory.KeyHash;

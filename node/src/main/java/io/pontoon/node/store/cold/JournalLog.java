@@ -1,4 +1,4 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.cold;
 
 import io.pontoon.node.store.memory.ColdFiles;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * more cold data than fits in memory, so with tiering a long log continues in mapped files.
  */
 @NullMarked
-final class JournalLog {
+public final class JournalLog {
   private static final int KEPT_BYTES = 64 << 10;
   private static final long SEGMENT_BYTES_MAX = 32 << 20;
 
   /** Decides where the log's next segment is. */
-  interface Overflow {
+  public interface Overflow {
     /**
      * Creates a writable file, or returns null if the segment belongs in memory.
      *
@@ -39,12 +39,12 @@ final class JournalLog {
   private long capacity;
   private long residentBytes;
 
-  JournalLog(Overflow overflow) {
+  public JournalLog(Overflow overflow) {
     this.overflow = overflow;
   }
 
   /** Returns the address of so many new bytes, which stays valid until {@link #clear}. */
-  long append(long bytes) {
+  public long append(long bytes) {
     if (bytes > limit - next) {
       addSegment(bytes);
     }
@@ -67,12 +67,12 @@ final class JournalLog {
     segments.add(new Segment(next, bytes, file));
   }
 
-  long residentBytes() {
+  public long residentBytes() {
     return residentBytes;
   }
 
   /** Frees the segments after that of a record. Only {@link #clear} may follow. */
-  void freeAfter(long address) {
+  public void freeAfter(long address) {
     while (segments.size() > 1 && !segments.getLast().holds(address)) {
       free(segments.removeLast());
     }
@@ -88,7 +88,7 @@ final class JournalLog {
   }
 
   /** Forgets all records. A short log keeps its memory for the next use. */
-  void clear() {
+  public void clear() {
     if (capacity > KEPT_BYTES) {
       close();
     } else {
@@ -96,7 +96,7 @@ final class JournalLog {
     }
   }
 
-  void close() {
+  public void close() {
     segments.forEach(this::free);
     segments.clear();
     next = 0;

@@ -1,7 +1,8 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;

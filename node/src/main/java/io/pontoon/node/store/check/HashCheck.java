@@ -1,7 +1,13 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.FieldExpiry;
+import io.pontoon.node.store.Hashes;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.ScoreTree;
+import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.Scores;
 import io.pontoon.node.store.index.ValueType;

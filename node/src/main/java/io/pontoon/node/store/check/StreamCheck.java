@@ -1,7 +1,9 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.StreamRecords;
+import io.pontoon.node.store.Streams;
 import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.encoding.StreamEntries;

@@ -1,9 +1,11 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.BookkeepingCheck;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.encoding.DamagedValueException;
-import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
@@ -88,9 +90,7 @@ public final class StoredValue {
       require(isPaged() == Pages.isPaged(keyspace, entry), "its head is cut off");
     }
     requireBelow(isPaged() ? Pages.bound(keyspace, entry) : 0);
-    require(
-        keyspace.writer().indexes().describes(keyspace.cell(entry)),
-        "the index of its type disagrees with it");
+    require(BookkeepingCheck.isIndexed(keyspace, entry), "the index of its type disagrees with it");
   }
 
   /**
@@ -106,7 +106,7 @@ public final class StoredValue {
   }
 
   long dueAt() {
-    return Cell.expireAt(keyspace.cell(entry));
+    return keyspace.expiry().dueAt(entry);
   }
 
   /**

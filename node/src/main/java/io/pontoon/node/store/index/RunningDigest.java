@@ -1,7 +1,5 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.index;
 
-import io.pontoon.node.store.index.Digest;
-import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.memory.CellArena;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * replicas after every few log entries, and a walk over all keys would dominate its time.
  */
 @NullMarked
-final class RunningDigest {
+public final class RunningDigest {
   private final CellArena arena;
   private final LongUnaryOperator hash;
 
@@ -25,7 +23,7 @@ final class RunningDigest {
 
   private Digest sum = Digest.EMPTY;
 
-  RunningDigest(CellArena arena, KeyIndex index, LongUnaryOperator hash) {
+  public RunningDigest(CellArena arena, KeyIndex index, LongUnaryOperator hash) {
     this.arena = arena;
     this.hash = hash;
     index.walk().scan(0, Integer.MAX_VALUE, this::add);
@@ -36,24 +34,24 @@ final class RunningDigest {
   }
 
   /** Called before an entry is changed or removed. */
-  void leaving(long entry) {
+  public void leaving(long entry) {
     if (!changed.remove(entry)) {
       sum = sum.minusHash(hash.applyAsLong(arena.address(entry)));
     }
   }
 
   /** Called after an entry was created or changed. */
-  void made(long entry) {
+  public void made(long entry) {
     changed.add(entry);
   }
 
-  void relocated(long entry, long moved) {
+  public void relocated(long entry, long moved) {
     if (changed.remove(entry)) {
       changed.add(moved);
     }
   }
 
-  Digest get() {
+  public Digest get() {
     if (!changed.isEmpty()) {
       changed.forEach(this::add);
       changed = new LinkedHashSet<>();

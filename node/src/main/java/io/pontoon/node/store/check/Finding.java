@@ -1,4 +1,4 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
 import io.pontoon.common.ring.Database;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ public record Finding(Kind kind, int database, String key, String problem) {
         + "; run 'pontoon check' to list all damaged keys, then delete them and write them again";
   }
 
-  static Finding of(Kind kind, String problem) {
+  public static Finding of(Kind kind, String problem) {
     return new Finding(kind, 0, "", problem);
   }
 

@@ -1,4 +1,4 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.index;
 
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * no seed, so all replicas give the same answers.
  */
 @NullMarked
-final class PageIds {
+public final class PageIds {
   /**
    * The number of leading fingerprint bits that select one of the hash tables. With many small
    * tables, each resize moves only a few entries.
@@ -52,21 +52,21 @@ final class PageIds {
   }
 
   /** The native memory of the tables. */
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
-  boolean isUsed(int slot, long id) {
+  public boolean isUsed(int slot, long id) {
     return count(slot, id) > 0;
   }
 
-  long count(int slot, long id) {
+  public long count(int slot, long id) {
     long hash = hash(slot, id);
     int table = table(hash);
     return bytes > 0 && sizes[table] > 0 ? word(table, place(table, tag(hash))) & COUNT : 0;
   }
 
-  void add(int slot, long id) {
+  public void add(int slot, long id) {
     if (addresses.length == 0) {
       addresses = new long[1 << TABLE_BITS];
       capacities = new int[1 << TABLE_BITS];
@@ -89,7 +89,7 @@ final class PageIds {
    * @param retains whether an undo in a later log entry may restore the entry; the ID then stays in
    *     use until {@link #releaseRetained}
    */
-  void remove(int slot, long id, boolean retains) {
+  public void remove(int slot, long id, boolean retains) {
     remove(hash(slot, id), retains);
   }
 
@@ -114,14 +114,14 @@ final class PageIds {
     }
   }
 
-  void releaseRetained() {
+  public void releaseRetained() {
     while (retainedCount > 0) {
       remove(retained[--retainedCount], false);
     }
     retained = retained.length == 0 ? retained : new long[0];
   }
 
-  void close() {
+  public void close() {
     for (long address : addresses) {
       if (address != 0) {
         NativeMemory.free(address);

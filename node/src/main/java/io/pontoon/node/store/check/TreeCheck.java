@@ -1,7 +1,9 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
 import static io.pontoon.node.store.encoding.Integrity.require;
 
+import io.pontoon.node.store.OrderedRecords;
+import io.pontoon.node.store.ScoreTree;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.Scores;
 import java.nio.ByteBuffer;

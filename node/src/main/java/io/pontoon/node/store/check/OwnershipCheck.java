@@ -1,8 +1,8 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.check;
 
-import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.index.ValueType;
-import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +55,7 @@ public final class OwnershipCheck {
   }
 
   private void addPage(long entry) {
-    NativeMemory.copyOut(Cell.keyAt(keyspace.cell(entry)), name, 0, Pages.NAME);
+    keyspace.readKey(entry, name, 0);
     Usage usage = usage(Pages.id(name, 0));
     if (keyspace.type(entry) == ValueType.LAZY_FREE) {
       usage.detachedBound = keyspace.writer().pages().detachedBound(entry);

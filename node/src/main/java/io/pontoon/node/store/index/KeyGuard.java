@@ -1,4 +1,4 @@
-package io.pontoon.node.store;
+package io.pontoon.node.store.index;
 
 import org.jspecify.annotations.NullMarked;
 

@@ -3,11 +3,13 @@ package io.pontoon.ops.objectstore;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,12 @@ final class ChunkGuard {
   private static final int PIECE_BYTES = 2048;
 
   private static final int NONCE_BYTES = 12;
+
+  /** A process calls {@link #warmUp} once it has decrypted so many bytes. */
+  private static final long WARM_UP_BYTES = 16 << 20;
+
+  private static final int WARM_UP_CALLS = 16_000;
+  private static final AtomicLong DECRYPTED_BYTES = new AtomicLong();
 
   private final byte[] header;
   private final @Nullable SecretKey key;
@@ -68,11 +76,31 @@ final class ChunkGuard {
           : null;
     }
     try {
+      long before = DECRYPTED_BYTES.getAndAdd(length);
+      if (before < WARM_UP_BYTES && before + length >= WARM_UP_BYTES) {
+        warmUp();
+      }
       return crypt(Cipher.DECRYPT_MODE, key, nonce, stored);
     } catch (AEADBadTagException changed) {
       return null;
     } catch (GeneralSecurityException impossible) {
       throw new AssertionError("every JDK has AES-256-GCM", impossible);
+    }
+  }
+
+  /**
+   * Decrypts many short messages. A chunk must be decrypted in one call, so gigabytes would pass
+   * before the JVM used the processor's AES instructions.
+   */
+  private static void warmUp() throws GeneralSecurityException {
+    SecretKey unused = new SecretKeySpec(new byte[32], "AES");
+    GCMParameterSpec nonce = new GCMParameterSpec(TAG_BITS, new byte[NONCE_BYTES]);
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(Cipher.ENCRYPT_MODE, unused, nonce);
+    byte[] message = cipher.doFinal(new byte[PIECE_BYTES / 2]);
+    cipher.init(Cipher.DECRYPT_MODE, unused, nonce);
+    for (int i = 0; i < WARM_UP_CALLS; i++) {
+      cipher.doFinal(message);
     }
   }
 

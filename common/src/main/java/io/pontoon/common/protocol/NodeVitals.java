@@ -66,14 +66,16 @@ public record NodeVitals(
    * @param shared whether the limit is its share of {@code maxmemory} instead of {@code memory.max}
    * @param machineFull whether it rejects those writes because its machine or container is full
    * @param suspendedIndexes the search indexes that its lanes have freed for lack of memory
+   * @param ownMax its limit without {@code maxmemory}; 0 if it has none
    */
   public record Memory(
       boolean full,
       boolean evictsAnyKey,
       boolean shared,
       boolean machineFull,
-      int suspendedIndexes) {
-    @WhenAbsent public static final Memory NONE = new Memory(false, false, false, false, 0);
+      int suspendedIndexes,
+      long ownMax) {
+    @WhenAbsent public static final Memory NONE = new Memory(false, false, false, false, 0, 0);
   }
 
   /**

@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -63,7 +62,7 @@ public final class TargetFit implements Snapshots.Keys {
     long replicas;
     try (SourceServer server = new SourceServer(target)) {
       fit = new TargetFit(target, Functions.of(server.call("FUNCTION", "LIST", "WITHCODE")));
-      maxmemory = capacity(server);
+      maxmemory = server.capacity();
       replicas = replicas(server);
     }
     try (InputStream bytes = Files.newInputStream(file)) {
@@ -83,24 +82,6 @@ public final class TargetFit implements Snapshots.Keys {
               maxmemory,
               fit.size.bytes * replicas));
     }
-  }
-
-  /**
-   * The most data that the cluster may hold; 0 for no limit. Unless it is set, the {@code
-   * maxmemory} of tiered nodes is only an estimate from their present data.
-   */
-  private static long capacity(SourceServer server) {
-    Map<String, String> memory = server.info("memory");
-    long maxmemory = Long.parseLong(memory.getOrDefault("maxmemory", "0"));
-    long tiered = Long.parseLong(memory.getOrDefault("tiering_data_max", "0"));
-    boolean isEstimate =
-        maxmemory > 0
-            && tiered > maxmemory
-            && !server
-                .call("CONFIG", "GET", "maxmemory")
-                .lines()
-                .contains(Long.toString(maxmemory));
-    return isEstimate ? tiered : maxmemory;
   }
 
   /**

@@ -155,6 +155,21 @@ public final class SourceServer implements AutoCloseable {
     return fields;
   }
 
+  /**
+   * The most data that a Pontoon cluster may hold; 0 for no limit. Unless it is set, the {@code
+   * maxmemory} of tiered nodes is only an estimate from their present data.
+   */
+  public long capacity() {
+    Map<String, String> memory = info("memory");
+    long maxmemory = Long.parseLong(memory.getOrDefault("maxmemory", "0"));
+    long tiered = Long.parseLong(memory.getOrDefault("tiering_data_max", "0"));
+    boolean isEstimate =
+        maxmemory > 0
+            && tiered > maxmemory
+            && !call("CONFIG", "GET", "maxmemory").lines().contains(Long.toString(maxmemory));
+    return isEstimate ? tiered : maxmemory;
+  }
+
   /** The replication position, or null if the server does not allow INFO. */
   public @Nullable Position position() {
     Reply reply = call("INFO", "replication");

@@ -1,18 +1,25 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.mirror.Origin;
+import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.ValuePieces;
 import io.pontoon.ops.transfer.key.Words;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the commands that would load a dump, and asks a cluster whether it takes the largest.
- * The limits depend on the memory and heap of its nodes and routers, so it gets reads of that size.
+ * Measures the commands that would load a mirror's dump, and checks that a cluster can take them.
+ * The limits on one command depend on the memory and heap of its nodes and routers, so the cluster
+ * gets reads of the largest size.
  */
 @NullMarked
 final class Rehearsal implements ValuePieces.Sink {
@@ -21,9 +28,38 @@ final class Rehearsal implements ValuePieces.Sink {
   /** No cluster has a lower limit. */
   private static final int ALWAYS_TAKEN = 1 << 20;
 
+  private final NodeShares shares;
+  private final Path tempDirectory;
+  private Origin origin = Origin.UNKNOWN;
+  private @Nullable ValuePieces value;
+  private long valueBytes;
   private long longestString;
   private long longestArgument;
   private long longestCommand;
+
+  Rehearsal(NodeShares shares, Path tempDirectory) {
+    this.shares = shares;
+    this.tempDirectory = tempDirectory;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  void about(String name, String text) {
+    origin = name.equals(Origin.FIELD) ? Origin.parse(text) : origin;
+  }
+
+  ValueVisitor begin(Key key) {
+    valueBytes = 0;
+    value = new ValuePieces(key.name(), this, tempDirectory);
+    return value;
+  }
+
+  void end(Key key) {
+    Objects.requireNonNull(value).end();
+    shares.add(key.name(), valueBytes);
+  }
 
   @Override
   public void whole(byte[] payload) {
@@ -53,10 +89,12 @@ final class Rehearsal implements ValuePieces.Sink {
       longestArgument = Math.max(longestArgument, word.length);
     }
     longestCommand = Math.max(longestCommand, bytes);
+    valueBytes += bytes;
   }
 
-  /** Throws if the cluster would refuse one of the commands for its size. */
-  void requireFit(Pipeline to) {
+  /** Throws if the cluster would refuse one of the commands, for its size or for lack of room. */
+  void requireFit(Pipeline to, long maxmemory) {
+    shares.requireFit(origin.dataBytes(), maxmemory);
     if (longestCommand <= ALWAYS_TAKEN) {
       return;
     }

@@ -144,21 +144,15 @@ final class ShardFollower {
     report = run.report().part();
     long keys;
     try (Survey survey = admission.survey(shard, report)) {
-      read(sync, survey);
+      if (run.fence() == null) {
+        read(sync, survey);
+        survey.moduleTypes().forEach(run.stale()::loaded);
+      } else {
+        admit(sync, survey, run.fence());
+      }
       survey.finish();
       hasDeadlines |= survey.hasDeadlines();
-      if (!run.source().isMirror()) {
-        survey.moduleTypes().forEach(run.stale()::loaded);
-      }
       keys = survey.keys();
-      if (run.fence() != null) {
-        if (admission.isOpen() && !report.isWhole()) {
-          throw new TransferException(
-              "Pontoon keeps its keys, because it cannot hold the data of the new dump listed"
-                  + " above");
-        }
-        run.fence().admit(survey, hasWritten || run.has(ImportOptions.Flag.FLUSH));
-      }
     }
     isSurveyed = true;
     while (!admission.isOpen()) {
@@ -166,6 +160,18 @@ final class ShardFollower {
       Timer.pause(POLL_MILLIS);
     }
     return keys;
+  }
+
+  /** Surveys a mirror's dump, and throws unless it may replace the standby's keys. */
+  private void admit(Sync sync, Survey survey, StandbyFence fence) {
+    Rehearsal rehearsal = run.state().rehearse(run.options().tempDirectory());
+    survey.rehearseWith(rehearsal);
+    read(sync, survey);
+    if (admission.isOpen() && !report.isWhole()) {
+      throw new TransferException(
+          "Pontoon keeps its keys, because it cannot hold the data of the new dump listed above");
+    }
+    fence.admit(rehearsal, survey.keys(), hasWritten || run.has(ImportOptions.Flag.FLUSH));
   }
 
   private void read(Sync sync, Snapshots.Keys to) {

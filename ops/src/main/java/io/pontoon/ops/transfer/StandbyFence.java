@@ -120,13 +120,13 @@ final class StandbyFence implements AutoCloseable {
    *
    * @param replaces whether Pontoon's keys would be deleted for it
    */
-  void admit(Survey dump, boolean replaces) {
+  void admit(Rehearsal dump, long keys, boolean replaces) {
     Origin origin = dump.origin();
     try {
       requireFollowed(origin);
       if (replaces) {
-        requireReplacement(origin, dump.keys());
-        target.requireFit(dump.rehearsal());
+        requireReplacement(keys);
+        target.requireFit(dump);
       }
     } catch (ServerException unavailable) {
       throw new TargetFailure(String.valueOf(unavailable.getMessage()), unavailable);
@@ -134,19 +134,12 @@ final class StandbyFence implements AutoCloseable {
     admitted = origin;
   }
 
-  private void requireReplacement(Origin origin, long keys) {
+  private void requireReplacement(long keys) {
     long before = options.has(Flag.ALLOW_EMPTY) ? 0 : target.keys();
     if (Origin.isEmptied(before, keys) && (keys == 0 || start.isStandby() || admitted != null)) {
       throw new TransferException(
           "Pontoon keeps its %s keys, which may be the last copy, because the mirror has only %s; to delete them, add --allow-empty"
               .formatted(TransferReport.shown(before), TransferReport.shown(keys)));
-    }
-    long capacity = target.capacity();
-    long needed = origin.dataBytes() / 10 * 9 * role.replicas(); // The layouts differ a little.
-    if (capacity > 0 && needed > capacity) {
-      throw new TransferException(
-          "Pontoon keeps its keys, because the mirror's need at least %s bytes in all replicas, and its maxmemory is %s; add memory or nodes"
-              .formatted(TransferReport.shown(needed), TransferReport.shown(capacity)));
     }
   }
 

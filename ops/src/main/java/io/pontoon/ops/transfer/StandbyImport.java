@@ -53,6 +53,11 @@ final class StandbyImport {
       Shards shards = new Shards(run, admission);
       try {
         follow(shards, admission);
+      } catch (TransferException failed) {
+        // A promotion also fences a dump that is waiting to be loaded, which is no failure.
+        if (!fence.isPromoted()) {
+          throw failed;
+        }
       } finally {
         shards.close();
         lag = shards.remaining(lag);

@@ -25,7 +25,6 @@ final class StandbyRole implements AutoCloseable {
   private final Timer sinceReply = new Timer();
   private volatile Standby known = Standby.NONE;
   private long routerTime;
-  private volatile long replicas = 1;
 
   StandbyRole(Endpoint cluster) {
     this.server = new SourceServer(cluster);
@@ -40,7 +39,6 @@ final class StandbyRole implements AutoCloseable {
     Standby state = Standby.parse(reply.parts().getFirst().utf8());
     known = state.serial() >= known.serial() ? state : known;
     routerTime = reply.parts().get(1).number();
-    replicas = reply.parts().get(2).number();
     sinceReply.reset();
     return known;
   }
@@ -91,10 +89,6 @@ final class StandbyRole implements AutoCloseable {
   /** The router's Unix time, on which all tools of a standby agree. */
   long now() {
     return routerTime + sinceReply.millis();
-  }
-
-  long replicas() {
-    return replicas;
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Endpoint;
-import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.transfer.key.IgnoredStream;
@@ -15,7 +14,6 @@ import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.StreamPieces;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.ValuePieces;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -43,11 +41,8 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   private final @Nullable KeyReader target;
   private final Consumer<Key> existing;
   private final List<Key> unchecked = new ArrayList<>();
-  private final Rehearsal rehearsal = new Rehearsal();
-  private final Path tempDirectory;
-  private @Nullable ValuePieces rehearsed;
+  private @Nullable Rehearsal rehearsal;
   private long keys;
-  private Origin origin = Origin.UNKNOWN;
   private boolean hasDeadlines;
   private boolean hasLargeStream;
   private final Set<ModuleType> moduleTypes = EnumSet.noneOf(ModuleType.class);
@@ -91,7 +86,6 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
     this.target =
         target == null ? null : new KeyReader(Source.single(target), options.retryMillis());
     this.existing = existing;
-    this.tempDirectory = options.tempDirectory();
   }
 
   Set<ModuleType> moduleTypes() {
@@ -102,18 +96,16 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
     return keys;
   }
 
-  Origin origin() {
-    return origin;
-  }
-
-  /** Has seen the values if the dump is a mirror's, which names its origin before its keys. */
-  Rehearsal rehearsal() {
-    return rehearsal;
+  /** Passes all values to the rehearsal, instead of noting their types and deadlines. */
+  void rehearseWith(Rehearsal given) {
+    rehearsal = given;
   }
 
   @Override
   public void about(String name, String value) {
-    origin = name.equals(Origin.FIELD) ? Origin.parse(value) : origin;
+    if (rehearsal != null) {
+      rehearsal.about(name, value);
+    }
   }
 
   /** Whether any key or field expires. */
@@ -130,17 +122,13 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   public ValueVisitor begin(Key key, long expireAt) {
     keys++;
     hasDeadlines |= expireAt >= 0;
-    rehearsed =
-        origin.equals(Origin.UNKNOWN)
-            ? null
-            : new ValuePieces(key.name(), rehearsal, tempDirectory);
-    return rehearsed == null ? values : rehearsed;
+    return rehearsal == null ? values : rehearsal.begin(key);
   }
 
   @Override
   public void end(Key key) {
-    if (rehearsed != null) {
-      rehearsed.end();
+    if (rehearsal != null) {
+      rehearsal.end(key);
     }
     if (target != null && unchecked.add(key) && unchecked.size() >= BATCH) {
       finish();

@@ -13,6 +13,7 @@ import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,9 +62,18 @@ final class TargetState {
     writer = fenced;
   }
 
-  void requireFit(Rehearsal dump) {
+  /** Begins to measure a dump against the present limits of the nodes. */
+  Rehearsal rehearse(Path tempDirectory) {
     try (Pipeline to = new Pipeline(place)) {
-      dump.requireFit(to);
+      NodeShares shares = new NodeShares(to.insist(Words.of("STANDBY", "ROOM"), true));
+      return new Rehearsal(shares, tempDirectory);
+    }
+  }
+
+  void requireFit(Rehearsal dump) {
+    try (Pipeline to = new Pipeline(place);
+        SourceServer server = new SourceServer(place)) {
+      dump.requireFit(to, server.capacity());
     }
   }
 
@@ -193,14 +203,6 @@ final class TargetState {
     }
   }
 
-  /** The memory or capacity of all nodes together; 0 if it is unlimited. */
-  long capacity() {
-    Map<String, String> info = info();
-    long max = number(info, "maxmemory");
-    // A tiered node's capacity is an estimate from the keys that are about to be replaced.
-    return max == 0 ? 0 : Math.max(max, number(info, "tiering_data_max"));
-  }
-
   /** The server's cluster ID. Empty if the server is not Pontoon or does not report it. */
   private static String clusterId(Endpoint endpoint) {
     try (SourceServer server = new SourceServer(endpoint)) {
@@ -215,11 +217,14 @@ final class TargetState {
     try (SourceServer server = new SourceServer(place)) {
       Map<String, String> fields = new HashMap<>(server.info("stats"));
       fields.putAll(server.info("memory"));
-      if (!fields.containsKey("evicted_keys")) {
+      if (fields.isEmpty()) {
         throw new TransferException(
             place.place()
                 + " does not answer INFO, so evicted keys would go unnoticed; allow +info for the"
                 + " Pontoon user");
+      } else if (!fields.containsKey("evicted_keys")) {
+        throw new ServerException(
+            place.place() + " answers INFO", "TRYAGAIN no node has reported to this router yet");
       }
       return fields;
     }

@@ -94,6 +94,7 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
                 facts.evictsAnyKey(),
                 maxmemory() > 0,
                 false,
+                0,
                 0);
     if (!memory.full() && (memory.evictsAnyKey() || memoryUsed(node) <= Thresholds.MEMORY_HIGH)) {
       return;

@@ -26,7 +26,7 @@ public final class DevServer implements Target {
   }
 
   public DevServer(int groups) {
-    this(groups, 0, List.of(), "");
+    this(groups, 0, List.of(), "", 1);
   }
 
   /** The same with a client port at its node, and these settings, each {@code NAME=VALUE}. */
@@ -35,16 +35,22 @@ public final class DevServer implements Target {
   }
 
   public DevServer(int groups, String... settings) {
-    this(groups, Places.freePort(), List.of(settings), "");
+    this(groups, Places.freePort(), List.of(settings), "", 1);
   }
 
   /** Three nodes with two groups, whose JVM gets one more option. */
   public static DevServer withJavaOption(String option) {
-    return new DevServer(2, 0, List.of(), option);
+    return new DevServer(2, 0, List.of(), option, 3);
   }
 
-  private DevServer(int groups, int clientPort, List<String> settings, String javaOption) {
-    this.nodes = javaOption.isEmpty() ? 1 : 3;
+  /** Three nodes with three groups, and these settings. */
+  public static DevServer ofThreeNodes(String... settings) {
+    return new DevServer(3, 0, List.of(settings), "", 3);
+  }
+
+  private DevServer(
+      int groups, int clientPort, List<String> settings, String javaOption, int nodes) {
+    this.nodes = nodes;
     if (!javaOption.isEmpty()) {
       String usual = System.getenv().getOrDefault("PONTOON_JAVA_OPTS", "");
       launcher.environment().put("PONTOON_JAVA_OPTS", usual + " " + javaOption);
@@ -55,7 +61,8 @@ public final class DevServer implements Target {
     start();
   }
 
-  private void start() {
+  /** Starts it on its files, after a {@link #kill}. */
+  public void start() {
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -88,8 +95,12 @@ public final class DevServer implements Target {
 
   /** SIGKILL, and a start on the same files. */
   public void restart() {
-    process.destroyForcibly().onExit().join();
+    kill();
     start();
+  }
+
+  public void kill() {
+    process.destroyForcibly().onExit().join();
   }
 
   /** That of its node. */

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -20,15 +21,22 @@ import java.util.regex.Pattern;
 final class FailingLink implements Closeable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final Pattern counted;
+  private final Predicate<String> counted;
   private int stepsLeft = Integer.MAX_VALUE;
   private Closeable victim = this;
   private final int target;
 
+  /** Edits each piece of the replies. */
+  volatile UnaryOperator<String> replies = UnaryOperator.identity();
+
   /** {@code counted} finds the requests that have steps. */
   FailingLink(int target, String counted) throws IOException {
+    this(target, Pattern.compile(counted).asPredicate());
+  }
+
+  FailingLink(int target, Predicate<String> counted) throws IOException {
     this.target = target;
-    this.counted = Pattern.compile(counted);
+    this.counted = counted;
     Thread.ofVirtual().start(this::accept);
   }
 
@@ -60,35 +68,43 @@ final class FailingLink implements Closeable {
   private void accept() {
     try {
       while (!listener.isClosed()) {
-        Socket client = listener.accept();
-        Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
-        sockets.addAll(List.of(client, server));
-        AtomicBoolean isCounted = new AtomicBoolean();
-        Thread.ofVirtual()
-            .start(
-                () ->
-                    copy(
-                        client,
-                        server,
-                        text -> counted.matcher(text).find() && !isCounted.getAndSet(true)));
-        Thread.ofVirtual().start(() -> copy(server, client, _ -> isCounted.getAndSet(false)));
+        connect(listener.accept());
       }
     } catch (IOException closed) {
       // The link has failed.
     }
   }
 
-  private void copy(Socket from, Socket to, Predicate<String> isStep) {
+  private void connect(Socket client) throws IOException {
+    Socket server;
+    try {
+      server = new Socket(InetAddress.getLoopbackAddress(), target);
+    } catch (IOException down) {
+      client.close();
+      return;
+    }
+    sockets.addAll(List.of(client, server));
+    AtomicBoolean isCounted = new AtomicBoolean();
+    Predicate<String> isStep = text -> counted.test(text) && !isCounted.getAndSet(true);
+    Thread.ofVirtual().start(() -> copy(client, server, isStep, text -> text));
+    Thread.ofVirtual()
+        .start(
+            () ->
+                copy(server, client, _ -> isCounted.getAndSet(false), text -> replies.apply(text)));
+  }
+
+  private void copy(Socket from, Socket to, Predicate<String> isStep, UnaryOperator<String> edit) {
     byte[] buffer = new byte[1 << 16];
     try (from;
         to) {
       for (int count = from.getInputStream().read(buffer);
           count > 0 && !hasFailed();
           count = from.getInputStream().read(buffer)) {
-        if (isStep.test(new String(buffer, 0, count, StandardCharsets.ISO_8859_1))) {
+        String text = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
+        if (isStep.test(text)) {
           step();
         }
-        to.getOutputStream().write(buffer, 0, count);
+        to.getOutputStream().write(edit.apply(text).getBytes(StandardCharsets.ISO_8859_1));
       }
     } catch (IOException closed) {
       // One end has closed the connection.
@@ -98,6 +114,11 @@ final class FailingLink implements Closeable {
   @Override
   public void close() throws IOException {
     listener.close();
+    breakConnections();
+  }
+
+  /** Closes the open connections, but takes new ones. */
+  void breakConnections() throws IOException {
     for (Socket socket : sockets) {
       socket.close();
     }

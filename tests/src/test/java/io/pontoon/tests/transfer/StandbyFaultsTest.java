@@ -210,18 +210,47 @@ class StandbyFaultsTest {
     }
   }
 
+  /** The standby stays down until the import's pause of expiry has lapsed, which ends it. */
   @Test
   void aRestartedStandbyKeepsItsRoleAndIsLoadedAgain() throws IOException {
-    try (StandbyRig rig = new StandbyRig(standby);
-        RunningImport running = rig.follow("a")) {
-      standby.restart();
+    try (StandbyRig rig = new StandbyRig(standby)) {
+      try (RunningImport running = rig.follow("a")) {
+        standby.kill();
+        assertHas("the pause of Pontoon's expiry was interrupted", running.failure());
+      } finally {
+        standby.restart();
+      }
       assertHas("READONLY", rig.ask("SET x 1"));
-      rig.mirror.batch("SET b 1");
-      rig.mirror.restart(State.READY, "a", "b");
-      String outcome = rig.promote(true);
-      assertTrue(outcome.contains("promoted, with"), () -> outcome + "\n" + running.output());
-      assertEquals(List.of("a", "b"), rig.keys());
-      assertTrue(running.succeeds(), running::output);
+      assertEquals(List.of("a"), rig.keys());
+      try (RunningImport running = rig.follow("a", "b")) {
+        assertHas("promoted, with", rig.promote(true));
+        assertEquals(List.of("a", "b"), rig.keys());
+        assertTrue(running.succeeds(), running::output);
+      }
+    }
+  }
+
+  /** A router that has just started has no sums over its nodes in INFO. */
+  @Test
+  void theImportOutlivesAShortRestartOfTheRouter() throws IOException {
+    try (StandbyRig rig = new StandbyRig(standby);
+        FailingLink link = new FailingLink(standby.port(), CHANGES)) {
+      rig.mirror.restart(State.READY, "a");
+      try (RunningImport running =
+          new RunningImport(
+              SentinelLookup.none(RunningImport.at(rig.mirror.port())),
+              StandbyRig.asUser(link.port()),
+              StandbyRig.options(60_000, "", Flag.READ_ONLY))) {
+        running.await(LEVEL);
+        link.replies = text -> text.replace("evicted_keys", "another_name");
+        link.breakConnections();
+        rig.mirror.batch("SET b 1");
+        rig.mirror.restart(State.READY, "a", "b");
+        String outcome = rig.promote(true);
+        assertTrue(outcome.contains("promoted, with"), () -> outcome + "\n" + running.output());
+        assertEquals(List.of("a", "b"), rig.keys());
+        assertTrue(running.succeeds(), running::output);
+      }
     }
   }
 

@@ -86,14 +86,15 @@ final class StandbyRig implements AutoCloseable {
   /** Promotes through this port, and returns the output. A failure begins with "failed". */
   String promote(int port, boolean hasMirror, boolean isForced, long waitMillis) {
     Endpoint from = hasMirror ? RunningImport.at(mirror.port()) : null;
+    return promote(
+        new Promotion.Request(RunningImport.at(port), from, null, isForced, true, waitMillis));
+  }
+
+  static String promote(Promotion.Request request) {
     List<String> lines = new ArrayList<>();
     TransferReport report = new TransferReport();
     try {
-      new Promotion(
-              new Promotion.Request(RunningImport.at(port), from, null, isForced, true, waitMillis),
-              report,
-              lines::add)
-          .run();
+      new Promotion(request, report, lines::add).run();
       return String.join("\n", lines) + report.problems();
     } catch (IllegalStateException | ServerException failed) {
       return "failed: " + failed.getMessage();

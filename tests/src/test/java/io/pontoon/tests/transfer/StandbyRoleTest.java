@@ -17,6 +17,7 @@ import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.transfer.MockMirror.State;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,7 +107,7 @@ class StandbyRoleTest {
     rig.ask("CONFIG SET maxmemory 100mb");
     rig.mirror.dataBytes = 200 << 20;
     rig.mirror.restart(State.READY, "b");
-    assertHas("add memory or nodes", refusal(""));
+    assertHas("bytes of maxmemory", refusal(""));
     rig.mirror.dataBytes = 0;
     rig.mirror.restart(State.READY);
     load("", Flag.ALLOW_EMPTY);
@@ -214,9 +215,30 @@ class StandbyRoleTest {
   }
 
   @Test
+  void aShareAboveTheLimitOfOneNodeDeletesNothing() throws IOException {
+    try (DevServer three = DevServer.ofThreeNodes("memory.max=100mb", "cluster.replicas=1");
+        StandbyRig its = new StandbyRig(three)) {
+      its.mirror.dataBytes = 150 << 20;
+      its.mirror.restart(State.READY, "{a}1", "{a}2");
+      for (String maxmemory : List.of("0", "160mb")) {
+        assertEquals("OK", its.ask("CONFIG SET maxmemory " + maxmemory));
+        try (RunningImport running = its.start("")) {
+          assertHas("bytes of memory.max for the dump, and has 104,857,600", running.failure());
+        }
+        assertEquals(List.of("old"), its.keys());
+      }
+      String[] spread = IntStream.range(0, 300).mapToObj(i -> "key" + i).toArray(String[]::new);
+      try (RunningImport running = its.follow(spread)) {
+        assertEquals(spread.length, its.keys().size(), running::output);
+      }
+    }
+  }
+
+  @Test
   void aUserWhoMayNotConfigureCannotChangeTheRole() {
     rig.ask("ACL SETUSER standby -config|set");
     try (RespConnection client = StandbyRig.asUser(standby.port()).connect()) {
+      assertHas("NOPERM", client.call("STANDBY", "ROOM").utf8());
       assertHas("NOPERM", client.call("STANDBY", "WRITER", "1").utf8());
       assertHas("NOPERM", client.call("STANDBY", "SET", Standby.NONE.text()).utf8());
     }

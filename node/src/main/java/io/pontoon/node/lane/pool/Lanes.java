@@ -114,7 +114,8 @@ public final class Lanes {
         evictsAnyKey(),
         memory.isLimitedByShare(),
         memory.isMachineFull(),
-        array[0].parts().search().suspendedIndexes());
+        array[0].parts().search().suspendedIndexes(),
+        memory.ownMax());
   }
 
   /** The lane that owns, or would own, a group. */

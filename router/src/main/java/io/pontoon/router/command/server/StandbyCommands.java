@@ -3,7 +3,7 @@ package io.pontoon.router.command.server;
 import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;
@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** {@code STANDBY}: reads and changes the cluster's {@link Standby} state. */
@@ -30,16 +31,29 @@ final class StandbyCommands {
 
   void register(LocalCommands commands) {
     commands.bindWriting("standby|get", (_, client, to) -> get(client, to));
+    commands.bind("standby|room", StandbyCommands::room);
     commands.bind("standby|set", this::set);
     commands.bindWriting("standby|writer", StandbyCommands::writer);
   }
 
   private void get(ClientContext client, RespWriter to) {
-    ClusterMap map = client.clusterClient().table().map();
-    to.array(3);
-    to.bulk(Standby.of(map.settings()).text());
+    to.array(2);
+    to.bulk(Standby.of(client.clusterClient().table().map().settings()).text());
     to.integer(facts.clock().wallMillis());
-    to.integer(map.groups().stream().mapToInt(group -> group.replicas().size()).min().orElse(1));
+  }
+
+  private static boolean room(Args args, ClientContext client, RespWriter to, ReplySink sink) {
+    if (!hasRight(client, to)) {
+      return true;
+    }
+    Consumer<ClusterStatus> reply =
+        cluster -> {
+          RespWriter own = new RespWriter(1024);
+          StandbyRoom.write(cluster, own);
+          sink.onReply(own.array(), 0, own.length());
+        };
+    client.clusterClient().admin().askStatus(reply);
+    return false;
   }
 
   /** The command is in {@code @connection}, which the import's user has always had. */

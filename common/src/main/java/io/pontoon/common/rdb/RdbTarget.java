@@ -34,8 +34,16 @@ public record RdbTarget(boolean isValkey, int release) {
       throw new IllegalArgumentException(
           "'" + name + "' is not a server from 7.0 on; write it like redis-8.8 or valkey-9.1");
     }
-    int release = 100 * Integer.parseInt(parts.group(2)) + Integer.parseInt(parts.group(3));
+    int release = releaseOf(parts.group(2) + "." + parts.group(3));
     return new RdbTarget(parts.group(1).equals("valkey"), release);
+  }
+
+  /** The {@link #release} of a version such as 8.2.1; 0 if the text is none. */
+  public static int releaseOf(String version) {
+    String[] numbers = version.split("\\.", -1);
+    return version.matches("[0-9]{1,4}\\.[0-9]{1,2}(\\..*)?")
+        ? 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1])
+        : 0;
   }
 
   public boolean hasFieldExpiry() {

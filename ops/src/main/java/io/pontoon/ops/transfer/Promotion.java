@@ -16,7 +16,6 @@ import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -159,8 +158,8 @@ public final class Promotion {
     if (held.isStandby() && held.phase() != Phase.PAUSED) {
       messages.say("warning: the keys may be no whole cut");
     }
-    return change(
-        role,
+    return role.change(
+        request.waitMillis,
         state -> {
           if (state.isPromoted()) {
             return state;
@@ -179,8 +178,8 @@ public final class Promotion {
         new Pipeline(new Endpoint(follower.place(), follower.access(), decided.run()))) {
       Definitions.apply(definitions, cut, to, report);
     }
-    return change(
-        role,
+    return role.change(
+        request.waitMillis,
         state -> {
           if (state.run() != decided.run()) {
             throw new TransferException("an import with --accept-source has taken over");
@@ -189,16 +188,12 @@ public final class Promotion {
         });
   }
 
-  private Standby change(StandbyRole role, UnaryOperator<Standby> change) {
-    return role.change(request.waitMillis, change);
-  }
-
   /** Asks the import to pause once it has this cut, and waits until it has done so. */
   private Standby awaitPause(StandbyRole role, long cutTime) {
     for (Timer waited = new Timer(); ; Timer.pause(POLL_MILLIS)) {
       Standby state =
-          change(
-              role,
+          role.change(
+              request.waitMillis,
               current -> {
                 boolean isReady =
                     current.isStandby()

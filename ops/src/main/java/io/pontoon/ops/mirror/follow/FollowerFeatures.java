@@ -61,7 +61,7 @@ final class FollowerFeatures {
   private void add(CommandSpec row) {
     boolean isOfModule = ModuleType.ofCommandGroup(row.group()).isPresent();
     int known = isOfModule ? Math.max(release, WITH_MODULES) : release;
-    if (!row.isInternal() && releaseOf(row.since()) <= known) {
+    if (!row.isInternal() && RdbTarget.releaseOf(row.since()) <= known) {
       unknownOptions.put(row.id(), tokensAfter(known, row.docs().arguments()).toList());
     }
     row.subcommands().forEach(this::add);
@@ -71,18 +71,11 @@ final class FollowerFeatures {
     return arguments.stream()
         .flatMap(
             each ->
-                releaseOf(each.since()) > known
+                RdbTarget.releaseOf(each.since()) > known
                     ? Stream.concat(Stream.of(each.token()), tokensAfter(-1, each.arguments()))
                     : tokensAfter(known, each.arguments()))
         .filter(token -> !token.isEmpty())
         .map(token -> token.toUpperCase(Locale.ROOT));
-  }
-
-  private static int releaseOf(String version) {
-    String[] numbers = version.split("\\.", -1);
-    return numbers.length < 2
-        ? 0
-        : 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1]);
   }
 
   FollowerProfile profile() {
@@ -210,7 +203,6 @@ final class FollowerFeatures {
   boolean admits(Keyspace keyspace, long entry) {
     String remedy = remedy(keyspace, entry);
     if (remedy == null) {
-
       return true;
     }
     if (profile.skipsUnsupported()) {

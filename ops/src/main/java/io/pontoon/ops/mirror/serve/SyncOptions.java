@@ -46,13 +46,6 @@ final class SyncOptions {
     return listeningPort != 0 && knowsPsync2 && knowsEof;
   }
 
-  private static int releaseOf(String version) {
-    String[] numbers = version.split("\\.", -1);
-    return version.matches("[0-9]{1,4}\\.[0-9]{1,2}(\\..*)?")
-        ? 100 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1])
-        : 1;
-  }
-
   /** Sets an option, and returns the error reply if it is unknown or its value is invalid. */
   @Nullable String set(String option, String value) {
     String word = value.toLowerCase(Locale.ROOT);
@@ -85,7 +78,7 @@ final class SyncOptions {
         knowsPsync2 |= word.equals("psync2");
         knowsEof |= word.equals("eof");
       }
-      case "version" -> release = releaseOf(word);
+      case "version" -> release = Math.max(1, RdbTarget.releaseOf(word));
       // A master may ignore these hints. The dump's format is chosen by --for.
       case "rdb-no-compress", "rdb-no-checksum" -> {}
       default -> {

@@ -1,5 +1,8 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.transfer.command.Defaults;
+import io.pontoon.ops.transfer.command.Replay;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;

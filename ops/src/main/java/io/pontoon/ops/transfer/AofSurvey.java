@@ -1,5 +1,7 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.transfer.command.Replay;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.function.Consumer;

@@ -4,6 +4,7 @@ import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.ops.source.CommandReader;
 import io.pontoon.ops.source.DataFiles;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.DumpInput;
 import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.TransferException;

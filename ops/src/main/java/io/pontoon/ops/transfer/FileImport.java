@@ -4,6 +4,7 @@ import io.pontoon.ops.source.DataFiles;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SpoolFile;
+import io.pontoon.ops.transfer.command.Defaults;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.Messages;

@@ -8,6 +8,7 @@ import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.source.CommandReader;
 import io.pontoon.ops.source.SpoolFile;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.DumpInput;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.Pipeline;

@@ -2,6 +2,7 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.SourceException;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;

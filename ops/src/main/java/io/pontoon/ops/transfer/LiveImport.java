@@ -8,6 +8,7 @@ import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.SourceWait;
+import io.pontoon.ops.transfer.command.Defaults;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a mirror's keys with the subcommands of {@code MIRROR}, also across its restarts. */
 @NullMarked
-final class MirrorReader implements AutoCloseable {
+public final class MirrorReader implements AutoCloseable {
   /** The mirror's port refuses a longer argument, and a request of four times that. */
   static final int NAME_BYTES_MAX = 64 << 10;
 
@@ -69,7 +69,7 @@ final class MirrorReader implements AutoCloseable {
   private final long retryMillis;
   private @Nullable RespConnection connection;
 
-  MirrorReader(Endpoint mirror, long retryMillis) {
+  public MirrorReader(Endpoint mirror, long retryMillis) {
     this.mirror = mirror;
     this.retryMillis = retryMillis;
   }
@@ -88,7 +88,7 @@ final class MirrorReader implements AutoCloseable {
   }
 
   /** Those of these keys that the mirror does not have. */
-  List<byte[]> lacking(int database, List<byte[]> names) {
+  public List<byte[]> lacking(int database, List<byte[]> names) {
     List<byte[]> lacking = new ArrayList<>();
     for (int at = 0; at < names.size(); ) {
       for (Reply exists :
@@ -103,7 +103,7 @@ final class MirrorReader implements AutoCloseable {
   }
 
   /** The commands that complete a follower's compaction rules and search definitions. */
-  List<List<byte[]>> definitions() {
+  public List<List<byte[]>> definitions() {
     return ask(Words.of("MIRROR", "DEFINITIONS")).parts().stream()
         .map(line -> io.pontoon.ops.shell.Words.split(line.utf8()))
         .map(
@@ -117,7 +117,7 @@ final class MirrorReader implements AutoCloseable {
     ask(Words.of("MIRROR", "HOLD", millis));
   }
 
-  Map<String, String> info() {
+  public Map<String, String> info() {
     return SourceServer.fields(ask(Words.of("INFO", "replication", "mirror")));
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.command.Defaults;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.HashSet;
 import java.util.Set;

@@ -14,6 +14,7 @@ import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
+import io.pontoon.ops.transfer.standby.Rehearsal;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,9 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.ops.transfer.command.Defaults;
+import io.pontoon.ops.transfer.command.Replay;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.Messages;

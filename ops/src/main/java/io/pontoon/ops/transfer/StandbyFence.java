@@ -11,6 +11,8 @@ import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
+import io.pontoon.ops.transfer.standby.Rehearsal;
+import io.pontoon.ops.transfer.standby.StandbyRole;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;

@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.ops.source.CommandReader;
 import io.pontoon.ops.source.Sync;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.command.SourceCommand;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.MovedSlots;
 import io.pontoon.ops.transfer.key.TransferException;

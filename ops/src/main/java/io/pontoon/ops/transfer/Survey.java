@@ -14,6 +14,7 @@ import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.StreamPieces;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.ValuePieces;
+import io.pontoon.ops.transfer.standby.Rehearsal;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

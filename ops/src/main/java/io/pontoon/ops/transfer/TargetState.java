@@ -13,6 +13,8 @@ import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
+import io.pontoon.ops.transfer.standby.NodeShares;
+import io.pontoon.ops.transfer.standby.Rehearsal;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.command.option.Standby.Phase;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
-import io.pontoon.ops.transfer.Promotion;
+import io.pontoon.ops.transfer.promote.Promotion;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.Launcher;
@@ -140,7 +140,9 @@ class StandbyKillsTest {
       assertFalse(hasRule());
       killAt(PROMOTION, at, victim);
       CompletableFuture<String> first =
-          CompletableFuture.supplyAsync(() -> promote(true, Await.PATIENCE.toMillis()));
+          CompletableFuture.supplyAsync(
+              () -> promote(true, Await.PATIENCE.toMillis()),
+              work -> Thread.ofPlatform().daemon().start(work));
       await(() -> isKilled);
       restart(victim);
       await(() -> supervise() && first.isDone());

@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.standby;
 
 import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.env.Randomness;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads and changes a cluster's {@link Standby} state. One thread calls the server at a time. */
 @NullMarked
-final class StandbyRole implements AutoCloseable {
+public final class StandbyRole implements AutoCloseable {
   private static final int RETRY_MILLIS = 100;
 
   /** How long a router may take to get the newest map. */
@@ -26,7 +26,7 @@ final class StandbyRole implements AutoCloseable {
   private volatile Standby known = Standby.NONE;
   private long routerTime;
 
-  StandbyRole(Endpoint cluster) {
+  public StandbyRole(Endpoint cluster) {
     this.server = new SourceServer(cluster);
   }
 
@@ -44,7 +44,7 @@ final class StandbyRole implements AutoCloseable {
   }
 
   /** Whether the cluster or the user lacks {@code STANDBY}, as opposed to a passing failure. */
-  static boolean isUnsupported(ServerException failed) {
+  public static boolean isUnsupported(ServerException failed) {
     return failed.error().matches("(?s)(ERR|NOPERM) .*");
   }
 
@@ -55,7 +55,7 @@ final class StandbyRole implements AutoCloseable {
    *     that already contains its change
    * @param patienceMillis how long to retry while the cluster is unavailable
    */
-  Standby change(long patienceMillis, UnaryOperator<Standby> change) {
+  public Standby change(long patienceMillis, UnaryOperator<Standby> change) {
     for (Timer timer = new Timer(); ; Timer.pause(RETRY_MILLIS)) {
       try {
         Standby current = call("STANDBY", "GET");
@@ -76,18 +76,18 @@ final class StandbyRole implements AutoCloseable {
     }
   }
 
-  Standby known() {
+  public Standby known() {
     return known;
   }
 
   /** A run that is greater than all that the known state has had. */
-  long newRun() {
+  public long newRun() {
     return ((known.serial() + 1) << RANDOM_BITS)
         | (Randomness.system().nextLong() >>> (Long.SIZE - RANDOM_BITS));
   }
 
   /** The router's Unix time, on which all tools of a standby agree. */
-  long now() {
+  public long now() {
     return routerTime + sinceReply.millis();
   }
 

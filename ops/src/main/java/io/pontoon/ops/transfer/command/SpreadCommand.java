@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.command;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
@@ -20,18 +20,18 @@ import java.util.Map;
  * answers CROSSSLOT, it is executed in several steps, if need be on copies of its keys in one slot.
  * That is right as long as nobody else writes.
  */
-final class SpreadCommand {
+public final class SpreadCommand {
   /** All keys with this tag are of one slot. */
   private static final String PLACE = "{pontoon:import}:";
 
   private final Pipeline to;
 
-  SpreadCommand(Pipeline to) {
+  public SpreadCommand(Pipeline to) {
     this.to = to;
   }
 
   /** Waits for everything before it, and for itself. */
-  Reply run(CommandSpec spec, List<byte[]> words, Args args) {
+  public Reply run(CommandSpec spec, List<byte[]> words, Args args) {
     to.await();
     Reply direct = ask(words);
     if (!direct.isError() || !direct.utf8().startsWith("CROSSSLOT")) {

@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.promote;
 
 import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.command.option.Standby.Phase;
@@ -9,11 +9,13 @@ import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.MirrorReader;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
+import io.pontoon.ops.transfer.standby.StandbyRole;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;

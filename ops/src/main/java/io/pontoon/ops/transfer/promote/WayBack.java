@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.promote;
 
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.client.Endpoint;
@@ -7,6 +7,10 @@ import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.SourceServer;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.Comparison;
+import io.pontoon.ops.transfer.Destination;
+import io.pontoon.ops.transfer.ImportOptions;
+import io.pontoon.ops.transfer.MirrorReader;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferException;

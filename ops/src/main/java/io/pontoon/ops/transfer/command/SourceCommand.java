@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.command;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A command of a replication stream or an AOF, in the form in which Pontoon executes it. */
 @NullMarked
-final class SourceCommand {
+public final class SourceCommand {
   private static final CommandTable TABLE = CommandTable.standard();
 
   /**
@@ -78,7 +78,7 @@ final class SourceCommand {
   private @Nullable String unsupportedValue;
 
   /** Takes ownership of the list. */
-  SourceCommand(List<byte[]> words) {
+  public SourceCommand(List<byte[]> words) {
     this.name = Words.keyword(words.getFirst());
     this.words = words;
     adapt();
@@ -183,7 +183,7 @@ final class SourceCommand {
     }
   }
 
-  boolean is(int i, String keyword) {
+  public boolean is(int i, String keyword) {
     return i < words.size()
         && words.get(i).length == keyword.length()
         && Words.keyword(words.get(i)).equals(keyword);
@@ -198,7 +198,7 @@ final class SourceCommand {
   }
 
   /** Word {@code i} as a number; -1 if it is not a number. */
-  long number(int i) {
+  public long number(int i) {
     try {
       return i < words.size() ? Long.parseLong(Words.keyword(words.get(i))) : -1;
     } catch (NumberFormatException e) {
@@ -207,20 +207,20 @@ final class SourceCommand {
   }
 
   /** The command's name as the source sent it, converted to upper case. */
-  String name() {
+  public String name() {
     return name;
   }
 
-  List<byte[]> words() {
+  public List<byte[]> words() {
     return words;
   }
 
   /** The command's spec, or null if Pontoon does not have the command. */
-  @Nullable CommandSpec spec() {
+  public @Nullable CommandSpec spec() {
     return spec;
   }
 
-  boolean isIgnored() {
+  public boolean isIgnored() {
     return isDuplicate || IGNORED.contains(name) || (name.equals("CLUSTER") && !is(1, "FLUSHSLOT"));
   }
 
@@ -228,7 +228,7 @@ final class SourceCommand {
     return isIdempotentAdd;
   }
 
-  boolean setsNoEvictMark() {
+  public boolean setsNoEvictMark() {
     return setsNoEvictMark;
   }
 
@@ -236,23 +236,23 @@ final class SourceCommand {
    * Whether the command replaces or removes its first key at the source. The key's old value must
    * then leave Pontoon too, even if the command is skipped.
    */
-  boolean removesFirstKey() {
+  public boolean removesFirstKey() {
     return name.equals("MOVE") || unsupportedValue != null;
   }
 
-  boolean affectsAllKeys() {
+  public boolean affectsAllKeys() {
     return OF_ALL_KEYS.contains(name);
   }
 
-  boolean deletesAllFunctions() {
+  public boolean deletesAllFunctions() {
     return name.equals("FUNCTION") && (is(1, "FLUSH") || (is(1, "RESTORE") && is(3, "FLUSH")));
   }
 
-  boolean affectsSlots() {
+  public boolean affectsSlots() {
     return OF_SLOTS.contains(name);
   }
 
-  boolean isOfExpiry() {
+  public boolean isOfExpiry() {
     return OF_EXPIRY.contains(name);
   }
 
@@ -260,7 +260,7 @@ final class SourceCommand {
    * Why Pontoon cannot hold the command's result, or null if it can. The report prints this text
    * after the number of such commands.
    */
-  @Nullable String unsupported(long database) {
+  public @Nullable String unsupported(long database) {
     if (spec == null && OF_UNSUPPORTED_TYPE.matcher(name).matches()) {
       return name + " commands, whose data type Pontoon does not have";
     } else if (unsupportedValue != null) {
@@ -277,7 +277,7 @@ final class SourceCommand {
    * Whether the import may skip the command. The result is false if the command moves or copies
    * keys from a database that Pontoon lacks into a database that Pontoon has.
    */
-  boolean isSkippable(long database) {
+  public boolean isSkippable(long database) {
     boolean swaps = name.equals("SWAPDB");
     long from = swaps ? Math.max(number(1), number(2)) : database;
     long into = swaps ? Math.min(number(1), number(2)) : otherDatabase();
@@ -285,7 +285,7 @@ final class SourceCommand {
   }
 
   /** Whether the command copies or moves the value of its first key to its last key. */
-  boolean copiesKey() {
+  public boolean copiesKey() {
     return words.size() > 2 && (name.startsWith("RENAME") || name.equals("COPY"));
   }
 
@@ -300,7 +300,7 @@ final class SourceCommand {
   }
 
   /** Whether the command may give a key or a field a deadline. */
-  boolean setsDeadline() {
+  public boolean setsDeadline() {
     return name.contains("EXPIRE")
         || name.matches("P?SETEX|[MH]SETEX|H?GETEX|INCREX")
         || (name.equals("SET") && words.size() > 4)
@@ -308,7 +308,7 @@ final class SourceCommand {
   }
 
   /** Whether the command's TTL is relative to its execution, as Redis replicated it before 7.0. */
-  boolean hasRelativeTtl() {
+  public boolean hasRelativeTtl() {
     return switch (name) {
       case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX" -> true;
       case "SET", "GETEX" ->
@@ -320,12 +320,12 @@ final class SourceCommand {
   }
 
   /** The arguments without the name. */
-  Args args() {
+  public Args args() {
     return Args.of(words.subList(1, words.size()));
   }
 
   /** The keys that the command names; empty if Pontoon does not know it. */
-  List<Key> keys(long database) {
+  public List<Key> keys(long database) {
     if (spec == null) {
       return List.of();
     }

@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.promote;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.transfer.index.IndexWriter;

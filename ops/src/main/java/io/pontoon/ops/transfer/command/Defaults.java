@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.command;
 
 import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.ops.client.Endpoint;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
  * @param atSource the options of each master
  */
 @NullMarked
-record Defaults(List<Values> atSource, Values inPontoon) {
+public record Defaults(List<Values> atSource, Values inPontoon) {
   private static final List<String> NAMES =
       Arrays.stream(Replay.values()).flatMap(replay -> replay.defaults().stream()).toList();
 
@@ -32,15 +32,15 @@ record Defaults(List<Values> atSource, Values inPontoon) {
       NAMES.stream().map(name -> name.replaceFirst("-.*", "-*")).distinct().toList();
 
   /** The defaults for a mirror, whose commands depend on no option. */
-  static final Defaults NONE = new Defaults(List.of(), new Values(Map.of(), false));
+  public static final Defaults NONE = new Defaults(List.of(), new Values(Map.of(), false));
 
   /**
    * The options of one server.
    *
    * @param isRefused whether it does not answer CONFIG GET
    */
-  record Values(Map<String, String> byName, boolean isRefused) {
-    static Values of(Endpoint place) {
+  public record Values(Map<String, String> byName, boolean isRefused) {
+    public static Values of(Endpoint place) {
       Map<String, String> byName = new TreeMap<>();
       try (SourceServer server = new SourceServer(place)) {
         for (String pattern : PATTERNS) {
@@ -60,12 +60,12 @@ record Defaults(List<Values> atSource, Values inPontoon) {
     }
 
     /** Formats an option's name, and its value if that is known. */
-    String shown(String name) {
+    public String shown(String name) {
       return byName.containsKey(name) ? "%s '%s'".formatted(name, byName.get(name)) : name;
     }
   }
 
-  static Defaults read(Source source, Endpoint pontoon) {
+  public static Defaults read(Source source, Endpoint pontoon) {
     return new Defaults(
         source.nodes().masters().stream().map(node -> Values.of(source.at(node.place()))).toList(),
         Values.of(pontoon));
@@ -75,7 +75,7 @@ record Defaults(List<Values> atSource, Values inPontoon) {
    * Prints the options that differ between the source and Pontoon, because they also affect keys
    * that are created after clients have switched to Pontoon.
    */
-  void describe(Consumer<String> out) {
+  public void describe(Consumer<String> out) {
     if (inPontoon.isRefused || atSource.stream().anyMatch(Values::isRefused)) {
       out.accept(
           "note: CONFIG GET is refused, so the defaults %s were not compared. Imported keys keep their options; check those for new keys before the switch"
@@ -101,7 +101,7 @@ record Defaults(List<Values> atSource, Values inPontoon) {
    * Why the commands of this kind may have a different effect in Pontoon; empty if the relevant
    * options agree.
    */
-  Optional<String> gap(Replay replay) {
+  public Optional<String> gap(Replay replay) {
     for (String name : replay.defaults()) {
       if (!inPontoon.byName.containsKey(name)
           || !atSource.stream().allMatch(master -> master.byName.containsKey(name))) {

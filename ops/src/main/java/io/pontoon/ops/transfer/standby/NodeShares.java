@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.standby;
 
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * dump.
  */
 @NullMarked
-final class NodeShares {
+public final class NodeShares {
   /** What a key takes in memory beside its name, even if its value is cold. */
   private static final int KEY_BYTES = 40;
 
@@ -26,12 +26,12 @@ final class NodeShares {
   private final long[] fixed = new long[Slots.COUNT];
 
   /** {@code room} is the reply to {@code STANDBY ROOM}. An error leaves only the total to check. */
-  NodeShares(Reply room) {
+  public NodeShares(Reply room) {
     rules = room.isError() ? PrefixRules.NONE : new PrefixRules(room.parts().getFirst().texts());
     nodes = room.isError() ? List.of() : room.parts().get(1).parts();
   }
 
-  void add(byte[] key, long valueBytes) {
+  public void add(byte[] key, long valueBytes) {
     int slot = rules.slot(key);
     fixed[slot] += KEY_BYTES + key.length;
     dumped[slot] += KEY_BYTES + key.length + valueBytes;
@@ -43,7 +43,7 @@ final class NodeShares {
    * @param dataBytes the memory of one copy of all keys
    * @param maxmemory the cluster's limit; 0 for none
    */
-  void requireFit(long dataBytes, long maxmemory) {
+  public void requireFit(long dataBytes, long maxmemory) {
     double scale = (double) dataBytes / Math.max(1, Arrays.stream(dumped).sum());
     long total = 0;
     for (Reply node : nodes) {

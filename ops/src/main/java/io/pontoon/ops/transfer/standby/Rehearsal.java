@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.standby;
 
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Reply;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * gets reads of the largest size.
  */
 @NullMarked
-final class Rehearsal implements ValuePieces.Sink {
+public final class Rehearsal implements ValuePieces.Sink {
   private static final String PROBE = "pontoon:import";
 
   /** No cluster has a lower limit. */
@@ -37,26 +37,26 @@ final class Rehearsal implements ValuePieces.Sink {
   private long longestArgument;
   private long longestCommand;
 
-  Rehearsal(NodeShares shares, Path tempDirectory) {
+  public Rehearsal(NodeShares shares, Path tempDirectory) {
     this.shares = shares;
     this.tempDirectory = tempDirectory;
   }
 
-  Origin origin() {
+  public Origin origin() {
     return origin;
   }
 
-  void about(String name, String text) {
+  public void about(String name, String text) {
     origin = name.equals(Origin.FIELD) ? Origin.parse(text) : origin;
   }
 
-  ValueVisitor begin(Key key) {
+  public ValueVisitor begin(Key key) {
     valueBytes = 0;
     value = new ValuePieces(key.name(), this, tempDirectory);
     return value;
   }
 
-  void end(Key key) {
+  public void end(Key key) {
     Objects.requireNonNull(value).end();
     shares.add(key.name(), valueBytes);
   }
@@ -93,7 +93,7 @@ final class Rehearsal implements ValuePieces.Sink {
   }
 
   /** Throws if the cluster would refuse one of the commands, for its size or for lack of room. */
-  void requireFit(Pipeline to, long maxmemory) {
+  public void requireFit(Pipeline to, long maxmemory) {
     shares.requireFit(origin.dataBytes(), maxmemory);
     if (longestCommand <= ALWAYS_TAKEN) {
       return;

@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.command;
 
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.ops.transfer.key.ValueSummary;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * therefore copies a key of that type again if the key differs.
  */
 @NullMarked
-enum Replay {
+public enum Replay {
   /** The command and the keys that it names determine the result. A difference is a failure. */
   EXACT(
       "",
@@ -86,7 +86,7 @@ enum Replay {
   VECTOR_SET(ModuleType.VECTOR_SET.typeName(), "vadd vrem vsetattr"),
   SUGGESTIONS(ModuleType.SUGGESTIONS.typeName(), "ft.sugadd ft.sugdel");
 
-  static final String VECTOR_UPDATES =
+  public static final String VECTOR_UPDATES =
       "Redis does not replicate a VADD that changes an existing element";
 
   /**
@@ -115,22 +115,22 @@ enum Replay {
   /**
    * Classifies a command. Commands that are not writes, such as EVAL and PFCOUNT, count as exact.
    */
-  static Replay of(SourceCommand command) {
+  public static Replay of(SourceCommand command) {
     return command.isIdempotentAdd() ? IDEMPOTENT_ADD : BY_NAME.getOrDefault(command.name(), EXACT);
   }
 
   /** Whether the source may have answered a replicated write with this error too. */
-  static boolean isReplicatedError(String error) {
+  public static boolean isReplicatedError(String error) {
     return REPLICATED_ERRORS.matcher(error).matches();
   }
 
   /** The commands, in upper case. */
-  List<String> names() {
+  public List<String> names() {
     return words(names.toUpperCase(Locale.ROOT));
   }
 
   /** The options of CONFIG that change the commands' effect. */
-  List<String> defaults() {
+  public List<String> defaults() {
     return words(defaults);
   }
 
@@ -139,16 +139,16 @@ enum Replay {
   }
 
   /** The {@link ValueSummary#kind} of the keys whose values Pontoon computes; empty if exact. */
-  String type() {
+  public String type() {
     return type;
   }
 
-  boolean isExact() {
+  public boolean isExact() {
     return type.isEmpty();
   }
 
   /** Why replaying this command is known to miss a part of the source's result. */
-  Optional<String> gap(SourceCommand command) {
+  public Optional<String> gap(SourceCommand command) {
     return Optional.ofNullable(
         switch (this) {
           case EXACT, DELETES_DOCUMENTS, IDEMPOTENT_ADD, HYPERLOGLOG -> null;
@@ -172,7 +172,7 @@ enum Replay {
   }
 
   /** Whether a sample got its time from the source's clock. Only old servers replicate "*". */
-  static boolean lacksTime(SourceCommand command) {
+  public static boolean lacksTime(SourceCommand command) {
     return switch (command.name()) {
       case "TS.INCRBY", "TS.DECRBY" -> {
         int at = command.find("TIMESTAMP", 3);
@@ -185,7 +185,7 @@ enum Replay {
     };
   }
 
-  static boolean isChunk(SourceCommand command) {
+  public static boolean isChunk(SourceCommand command) {
     return command.name().equals("CF.LOADCHUNK") && command.words().size() == 4;
   }
 }

@@ -1,4 +1,4 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.standby;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertThrows;

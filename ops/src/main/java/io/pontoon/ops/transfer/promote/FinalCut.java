@@ -1,9 +1,10 @@
-package io.pontoon.ops.transfer;
+package io.pontoon.ops.transfer.promote;
 
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.MirrorReader;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferException;

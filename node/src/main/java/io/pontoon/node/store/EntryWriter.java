@@ -308,6 +308,16 @@ public final class EntryWriter {
     return entry;
   }
 
+  /** Copies a value from an address into an entry that {@link #put} has just made without one. */
+  void fill(long entry, long from, int length) {
+    long to = Cell.valueAt(arena.address(entry));
+    if (CellArena.isOverflow(entry)) {
+      NativeMemory.copy(from, to, length);
+    } else {
+      NativeMemory.copySparse(from, to, length);
+    }
+  }
+
   private void announce(ValueType type, byte[] key, int keyOffset, int keyLength) {
     if (observer != null && type.isKey()) {
       observer.changed(key, keyOffset, keyLength);

@@ -181,7 +181,7 @@ final class UndoJournal {
     NativeMemory.putByte(at + TYPE, Cell.type(cell));
     NativeMemory.copy(Cell.keyAt(cell), at + KEY, keyLength);
     if (count > 0) {
-      NativeMemory.copy(bytes, at + KEY + keyLength, count);
+      log.fill(at + KEY + keyLength, bytes, count);
     }
     last = at;
     return at;
@@ -256,7 +256,7 @@ final class UndoJournal {
         int slot = keyspace.rules().slot(bytes, 0, keyLength);
         long made =
             keyspace.writer().put(type, slot, bytes, 0, keyLength, null, 0, length, expireAt);
-        NativeMemory.copy(at + KEY + keyLength, keyspace.valueAddress(made), length);
+        keyspace.writer().fill(made, at + KEY + keyLength, length);
         continue;
       }
       if (kind == WHOLE || kind == STUB) {

@@ -69,7 +69,7 @@ public final class ValueCopies {
     long copy = keyspace.put(type, slot, key, offset, length, value, 0, size, due);
     if (value == null) {
       keyspace.writer().traffic().touch(size);
-      NativeMemory.copy(keyspace.valueAddress(entry), keyspace.valueAddress(copy), size);
+      keyspace.writer().fill(copy, keyspace.valueAddress(entry), size);
     }
     return copy;
   }

@@ -84,7 +84,11 @@ public final class StagingCommands {
     }
     ByteWriter piece = new ByteWriter(256);
     piece.extend(Integer.BYTES);
-    Position next = new StagedValues(x.keyspace).read(entry, from, PIECE_BYTES, piece);
+    StagedValues values = new StagedValues(x.keyspace);
+    Position next =
+        x.settings().followsVersion11()
+            ? values.readSparse(entry, from, PIECE_BYTES, piece)
+            : values.read(entry, from, PIECE_BYTES, piece);
     ByteBuffer.wrap(piece.array()).putInt(ValueCommands.checksum(piece.array(), 0, piece.length()));
     if (x.result.fits(piece.length())) {
       x.reply.array(2);

@@ -52,6 +52,15 @@ public final class JournalLog {
     return next - bytes;
   }
 
+  /** Copies bytes from an address into the space that was appended last. */
+  public void fill(long at, long from, int count) {
+    if (segments.getLast().file == null) {
+      NativeMemory.copySparse(from, at, count);
+    } else {
+      NativeMemory.copy(from, at, count);
+    }
+  }
+
   private void addSegment(long needed) {
     ColdFiles.File full = segments.isEmpty() ? null : segments.getLast().file;
     if (full != null) {

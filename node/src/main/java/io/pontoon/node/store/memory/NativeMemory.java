@@ -165,6 +165,24 @@ public final class NativeMemory {
     return MemorySegment.mismatch(ALL, one, one + count, ALL, other, other + count) < 0;
   }
 
+  /**
+   * As {@link #copy}, but a long copy takes no memory for its pages of zeros. The target must not
+   * overlap the source, and must not lie in a file.
+   */
+  public static void copySparse(long from, long to, long count) {
+    long copied = 0;
+    if (count >= LARGE) {
+      zero(to, count);
+      for (long at = 0; at + PAGE <= count; at += PAGE) {
+        if (getLong(from + at) == 0 && same(from + at, from + at + Long.BYTES, PAGE - Long.BYTES)) {
+          copy(from + copied, to + copied, at - copied);
+          copied = at + PAGE;
+        }
+      }
+    }
+    copy(from + copied, to + copied, count - copied);
+  }
+
   /** The whole pages of a long range are given back instead: that takes no time and no memory. */
   public static void zero(long at, long count) {
     long from = at + SYSTEM_PAGE - 1 & -SYSTEM_PAGE;

@@ -18,7 +18,8 @@ import java.util.Arrays;
  *
  * <p>A value has {@link #IDS} ids in a row: for its pages, for the times of a hash's fields, and
  * for its entry (page 0 its bytes, page 1 its type and when it is due). A piece is a row of
- * records: which of the ids, the page's number, and bytes to append to that page.
+ * records: which of the ids, the page's number, and bytes to append to that page. The pieces of a
+ * string may instead lengthen it with zeros and then overwrite some, so that zeros do not travel.
  *
  * <p>Not thread-safe: owned by the lane of its keyspace.
  */
@@ -30,6 +31,16 @@ public final class StagedValues {
   private static final int PAGES = 0;
   private static final int TIMES = 1;
   private static final int ENTRY = 2;
+
+  // These stand in a record in place of a series, and its page is an offset in the string.
+  private static final int LENGTHEN = 3;
+  private static final int OVERWRITE = 4;
+
+  /** A piece lengthens a string by no more than an ordinary command can bring. */
+  private static final int SPAN_MAX = 16 << 20;
+
+  private static final int WINDOW_BYTES = 64 << 10;
+  private static final byte[] ZEROS = new byte[1 << 10];
 
   /** The page of a value's entry that names the transaction for which its IDs are reserved. */
   private static final int OWNER = 2;
@@ -85,12 +96,63 @@ public final class StagedValues {
         left -= PAGE_COST;
       }
     }
+    writeType(entry, to);
+    return null;
+  }
+
+  /** As {@link #read}, but leaves out a string's blocks of zeros. It needs cluster version 11. */
+  public Position readSparse(long entry, Position from, int most, ByteWriter to) {
+    int length = keyspace.valueLength(entry);
+    if (keyspace.type(entry) != ValueType.STRING || length <= most) {
+      return read(entry, from, most, to);
+    }
+    if (from.offset < 0 || from.offset > length) {
+      throw new IllegalArgumentException("no such position: " + from);
+    }
+    ByteWriter blocks = new ByteWriter(256);
+    byte[] window = new byte[WINDOW_BYTES];
+    int end = from.offset;
+    while (end < length && end - from.offset < SPAN_MAX && blocks.length() < most) {
+      int count = Math.min(window.length, length - end);
+      keyspace.readValue(entry, end, window, 0, count);
+      writeBlocks(window, count, end, blocks);
+      end += count;
+    }
+    record(LENGTHEN, end, 0, to);
+    int at = to.extend(blocks.length());
+    System.arraycopy(blocks.array(), 0, to.array(), at, blocks.length());
+    if (end < length) {
+      return new Position(ENTRY, 0, end);
+    }
+    writeType(entry, to);
+    return null;
+  }
+
+  /** Writes a record for each run of blocks that are not all zeros. */
+  private static void writeBlocks(byte[] window, int count, int offset, ByteWriter to) {
+    for (int begin = 0; begin < count; ) {
+      int end = begin;
+      while (end < count && !isZeros(window, end, Math.min(ZEROS.length, count - end))) {
+        end = Math.min(count, end + ZEROS.length);
+      }
+      if (end > begin) {
+        int at = record(OVERWRITE, offset + begin, end - begin, to);
+        System.arraycopy(window, begin, to.array(), at, end - begin);
+      }
+      begin = end + ZEROS.length;
+    }
+  }
+
+  private static boolean isZeros(byte[] bytes, int offset, int count) {
+    return Arrays.equals(bytes, offset, offset + count, ZEROS, 0, count);
+  }
+
+  private void writeType(long entry, ByteWriter to) {
     int at = record(ENTRY, 1, 1 + Long.BYTES, to);
     ByteBuffer.wrap(to.array())
         .position(at)
         .put((byte) keyspace.type(entry).code())
         .putLong(keyspace.expiry().dueAt(entry));
-    return null;
   }
 
   /** Begins a record; returns where its bytes belong. */
@@ -152,21 +214,47 @@ public final class StagedValues {
   public void append(int slot, long id, byte[] piece, int offset) {
     ByteReader from = new ByteReader(piece, offset, piece.length);
     while (from.hasMore()) {
-      long series = id + from.nextByte();
+      int kind = from.nextByte();
       int page = (int) from.nextVarint();
       int count = from.nextLength();
       int at = from.skip(count);
-      long begun = pages().find(slot, series, page);
-      if (begun == Keyspace.ABSENT) {
-        pages().put(slot, series, page, Arrays.copyOfRange(piece, at, at + count), count);
-        if (series != id + ENTRY || pages().find(slot, series, OWNER) == Keyspace.ABSENT) {
-          pages().detach(slot, series, page + 1);
-        }
-      } else {
-        int had = keyspace.valueLength(begun);
-        keyspace.writeValue(keyspace.growString(begun, had + count), had, piece, at, count);
+      switch (kind) {
+        case LENGTHEN -> lengthen(slot, id, page);
+        case OVERWRITE ->
+            keyspace.writeValue(string(slot, id, page, count), page, piece, at, count);
+        default -> appendToPage(slot, id, id + kind, page, piece, at, count);
       }
     }
+  }
+
+  private void appendToPage(
+      int slot, long id, long series, int page, byte[] piece, int at, int count) {
+    long begun = pages().find(slot, series, page);
+    if (begun == Keyspace.ABSENT) {
+      pages().put(slot, series, page, Arrays.copyOfRange(piece, at, at + count), count);
+      if (series != id + ENTRY || pages().find(slot, series, OWNER) == Keyspace.ABSENT) {
+        pages().detach(slot, series, page + 1);
+      }
+    } else {
+      int had = keyspace.valueLength(begun);
+      keyspace.writeValue(keyspace.growString(begun, had + count), had, piece, at, count);
+    }
+  }
+
+  private void lengthen(int slot, long id, int length) {
+    if (pages().find(slot, id + ENTRY, 0) == Keyspace.ABSENT) {
+      appendToPage(slot, id, id + ENTRY, 0, ZEROS, 0, 0);
+    }
+    keyspace.growString(string(slot, id, 0, 0), length);
+  }
+
+  /** The staged string, which must have so many bytes at this offset. */
+  private long string(int slot, long id, int offset, int count) {
+    long string = pages().find(slot, id + ENTRY, 0);
+    if (string == Keyspace.ABSENT || offset < 0 || count > keyspace.valueLength(string) - offset) {
+      throw new IllegalArgumentException("a piece lies outside its string");
+    }
+    return string;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.pontoon.router.transaction.plan;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.wire.CommandCodec;
@@ -17,6 +18,7 @@ import io.pontoon.router.transaction.plan.Plan.Call;
 import io.pontoon.router.transaction.transfer.StagingPlan;
 import io.pontoon.router.transaction.transfer.Transfer;
 import io.pontoon.router.transaction.transfer.TransferRows;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -37,6 +39,8 @@ import org.jspecify.annotations.NullMarked;
 final class LockedCalls {
   /** The room in an uploaded part for its header, keys and conditions. */
   private static final int PART_OVERHEAD = 64 << 20;
+
+  private static final byte[] RENAMED = ":1\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final Planner planner;
   private final PlannedAttempt attempt;
@@ -172,7 +176,8 @@ final class LockedCalls {
           staged = steps.valuesEnd();
           if (steps.isCertainRename() && attempt.mayAssume(rows.withStaged())) {
             // A trial would copy a long string twice in each group, and again to undo that.
-            execute(callsOf(parts, flags).values(), () -> then.accept(Planner.OK));
+            byte[] reply = spec.across() == Across.RENAME ? Planner.OK : RENAMED;
+            execute(callsOf(parts, flags).values(), () -> then.accept(reply));
           } else {
             finish(spec, parts, flags, reply -> reply[0] == '-', then);
           }

@@ -178,12 +178,13 @@ public final class StagingPlan implements Transfer {
     return nextValue;
   }
 
-  /** Whether the only command is a RENAME whose source exists, so that it will succeed. */
+  /** Whether the only command is a RENAME or RENAMENX that will succeed. */
   public boolean isCertainRename() {
     Command only = steps.getFirst();
     return steps.size() == 1
-        && only.spec.across() == Across.RENAME
-        && sizes.get(only.keys.getFirst().name) > 0;
+        && only.renames()
+        && sizes.get(only.keys.getFirst().name) > 0
+        && (only.spec.across() == Across.RENAME || sizes.get(only.keys.getLast().name) == 0);
   }
 
   /** Has the groups hold all keys, and tell their sizes. */

@@ -122,6 +122,10 @@ public final class LockTable {
     locks.keySet().forEach(name -> visitor.accept(name.array));
   }
 
+  public boolean isWaiting(long id) {
+    return waiters.containsKey(id) || readers.containsKey(id);
+  }
+
   /** Whether the test accepts the ID of any waiter. */
   public boolean hasWaiter(Predicate<Long> test) {
     return waiting() > 0

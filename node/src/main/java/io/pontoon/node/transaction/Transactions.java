@@ -52,6 +52,9 @@ public final class Transactions {
   /** For so long a slot that wants to leave keeps transactions out; its leader soon tries again. */
   private static final long LEAVES_MILLIS = 1_000;
 
+  /** A copy counts as stalled after such a pause between its rounds. */
+  private static final long COPY_PAUSE_MILLIS = 3_000;
+
   /** One attempt of a transaction: the router loop that leads it, and its number there. */
   public record Id(long loop, long number) implements Comparable<Id> {
     /** The first of the 65,536 ids of pages under which values are staged for this attempt. */
@@ -173,6 +176,11 @@ public final class Transactions {
 
   private @Nullable Open open;
 
+  /** The last transaction that has copied values. No write depends on it, so no snapshot has it. */
+  private @Nullable Id copier;
+
+  private long copiedAt;
+
   private int bytes;
   private long allowed = Long.MAX_VALUE;
 
@@ -259,6 +267,17 @@ public final class Transactions {
   /** Null when no part of this transaction holds keys here. */
   public Part part(Id id) {
     return parts.get(id);
+  }
+
+  /** Notes a round in which this transaction copies values between groups. */
+  public void copies(Id id, long now) {
+    copier = id;
+    copiedAt = now;
+  }
+
+  /** Whether a holder's copy is making progress. It may differ between replicas. */
+  public boolean isCopying(long now) {
+    return copier != null && parts.containsKey(copier) && now - copiedAt < COPY_PAUSE_MILLIS;
   }
 
   /** Whether pages of this id are staged for a part that has not ended. */

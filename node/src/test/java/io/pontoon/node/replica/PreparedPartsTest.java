@@ -20,6 +20,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.replica.machine.TransactionEnd;
+import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -253,6 +254,19 @@ class PreparedPartsTest {
     group.change(new SlotChange.Piece(slot, 2, 2, 1, 0, true, 0, new byte[0]));
     group.write(commit(1));
     assertEquals(List.of(TwoReplicas.MOVED), group.late());
+  }
+
+  @Test
+  void aCopyCountsOnlyWhileItsRoundsArrive() {
+    int copies = PartHeader.HOLDS | PartHeader.NO_ERRORS;
+    Transactions transactions = group.machine.transactions();
+    group.write(prepare(1, copies, "exists k"));
+    assertFalse(transactions.isCopying(group.now), "the first round only takes the locks");
+    group.write(prepare(1, copies, "exists k"));
+    assertTrue(transactions.isCopying(group.now));
+    assertFalse(transactions.isCopying(group.now + 5_000));
+    group.write(abort(1));
+    assertFalse(transactions.isCopying(group.now));
   }
 
   @Test

@@ -62,6 +62,7 @@ public final class ClusterClient implements NodeSender {
   private final Runnable wake;
   private final ReplyArena replyArena = new ReplyArena();
   private final LargeTransfers transfers;
+  private final CopyProgress copies;
   private long timedAt;
   private long replyFrames;
   private long replyArrivedAt = Long.MIN_VALUE;
@@ -114,6 +115,7 @@ public final class ClusterClient implements NodeSender {
       ReadMeters readMeters,
       Runnable wake) {
     this.settings = settings;
+    this.copies = new CopyProgress(settings.deadline());
     this.clock = clock;
     this.meters = meters;
     this.wake = wake;
@@ -255,6 +257,10 @@ public final class ClusterClient implements NodeSender {
 
   long now() {
     return clock.monotonicNanos();
+  }
+
+  public CopyProgress copies() {
+    return copies;
   }
 
   public LargeLimits large() {

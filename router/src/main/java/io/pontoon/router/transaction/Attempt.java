@@ -47,6 +47,8 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   /** The kind of delay to which the time between this attempt and the next one is attributed. */
   private Timing.Wait waitsFor = Timing.Wait.RETRY;
 
+  private boolean hasCopied;
+
   @SuppressWarnings("this-escape") // The round calls its owner only after a part has been sent.
   protected Attempt(Endings endings, TransactionBatch<T> batch) {
     this.endings = endings;
@@ -307,6 +309,11 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
 
   /** Has groups that hold keys for this attempt keep pieces; {@code then} takes the last reply. */
   public final void stage(CommandSpec row, Transfer.Stage step, Consumer<byte[]> then) {
+    if (!hasCopied) {
+      hasCopied = true;
+      batch.members().forEach(each -> each.copyingAttempts++);
+    }
+    context.loop.clusterClient().copies().note(context.loop.now());
     int[] awaited = {step.pieces().size()};
     for (Transfer.Piece piece : step.pieces()) {
       int group = piece.group();

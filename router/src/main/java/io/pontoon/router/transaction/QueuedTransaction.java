@@ -14,12 +14,18 @@ import org.jspecify.annotations.NullMarked;
 /** One client's transaction, through all its attempts. Owned by one loop. */
 @NullMarked
 public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T> {
+  /** After so many attempts that have copied values, no copy extends the deadline any more. */
+  private static final int COPYING_ATTEMPTS_MAX = 4;
+
   public final Submitter session;
   public final ReplySink sink;
   private final Timing timing;
 
   /** The time after which the transaction is not attempted again, in monotonic nanoseconds. */
   long deadline;
+
+  /** The number of its attempts that have copied values in pieces. */
+  int copyingAttempts;
 
   protected QueuedTransaction(Submitter session, ReplySink sink) {
     this.session = session;
@@ -49,6 +55,14 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
   final boolean namesKeyOf(SlowCall call) {
     return !call.shown().isEmpty()
         && keys().containsKey(ByteBuffer.wrap(call.shown().getFirst().start()));
+  }
+
+  /** Whether the deadline has passed, and the transaction is not being kept waiting by a copy. */
+  final boolean isLate(TransactionLoop loop) {
+    return loop.now()
+        >= (copyingAttempts > COPYING_ATTEMPTS_MAX
+            ? deadline
+            : loop.clusterClient().copies().extend(deadline));
   }
 
   /** Extends the deadline by time in which the transaction has done its own work. */

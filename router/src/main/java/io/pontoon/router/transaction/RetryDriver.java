@@ -116,7 +116,7 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
   private void onTimer() {
     timerArmed = false;
     long now = loop.now();
-    queue.removeIf(each -> now >= each.deadline).forEach(each -> each.fail(policy.timedOut()));
+    queue.removeIf(each -> each.isLate(loop)).forEach(each -> each.fail(policy.timedOut()));
     start(queue.next());
     turns.entrySet().stream()
         .takeWhile(turn -> now - turn.getValue() >= policy.turnNanos())

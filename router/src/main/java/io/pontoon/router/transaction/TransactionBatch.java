@@ -59,10 +59,9 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
 
   /** Begins an attempt without the members whose deadline has passed; they get {@code late}. */
   void beginInTime(Failure late) {
-    long now = driver.loop.now();
     List<T> expired = new ArrayList<>();
     List<T> left = new ArrayList<>(members.size());
-    members.forEach(each -> (now >= each.deadline ? expired : left).add(each));
+    members.forEach(each -> (each.isLate(driver.loop) ? expired : left).add(each));
     members = left;
     expired.forEach(each -> each.sink.onError(late));
     if (members.isEmpty()) {

@@ -28,6 +28,7 @@ enum Marker {
   SCRIPT_REFUSAL(16, 1, in -> constant(ScriptRefusal.values(), in.get())),
   PUBLISHES(17, 4, in -> new Signal.Publishes(in.getInt())),
   WATCHES_FAILED(18, 0, Marker::readWatchesFailed),
+  COPYING(19, 0, _ -> new Signal.Copying()),
   NOT_TRIED(24, 0, _ -> new Signal.NotTried()),
   CHANGED(25, 0, _ -> new Signal.Changed()),
   LINKS(26, 0, in -> new Signal.NeedsOtherKeys(take(in, in.remaining()))),

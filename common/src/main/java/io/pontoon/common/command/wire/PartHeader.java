@@ -22,7 +22,10 @@ public record PartHeader(
   /** It may wait for its keys; others are refused then. */
   public static final int WAITS = 1;
 
-  /** It is refused when one of its commands answers an error. */
+  /**
+   * It is refused when one of its commands answers an error. With {@link #HOLDS}, in a group that
+   * holds keys for it already, it also shows that the transaction is copying values.
+   */
   public static final int NO_ERRORS = 2;
 
   /** It is refused when one of its keys is there. */

@@ -19,6 +19,7 @@ public sealed interface Signal
         Signal.TooLarge,
         Signal.NeedsOrder,
         Signal.LockWait,
+        Signal.Copying,
         Signal.Blocked,
         Signal.Resend,
         Signal.Cancelled,
@@ -142,6 +143,17 @@ public sealed interface Signal
     @Override
     public byte[] reply() {
       return Marker.LOCK_WAIT.begin(0).putLong(id).array();
+    }
+  }
+
+  /**
+   * A command still waits for a lock, while a transaction of its group is copying values. It is
+   * sent only when the router asks, from cluster version 11 on.
+   */
+  record Copying() implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.COPYING.begin(0).array();
     }
   }
 

@@ -32,6 +32,7 @@ class SignalTest {
           marker("03 0000000000000007", new Signal.Resend(7)),
           marker("04", new Signal.Cancelled()),
           marker("1e6b", new Signal.PushProposed(new byte[] {'k'})),
+          marker("13", new Signal.Copying()),
           marker("1f", new Signal.TokenReturned()),
           marker(
               "05 0000000000000001 00000002 6162 5f0d0a", new Signal.Blocked(1, ascii("ab"), NIL)),

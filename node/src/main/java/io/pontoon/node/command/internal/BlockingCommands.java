@@ -202,6 +202,7 @@ public final class BlockingCommands {
     for (BlockedCommands.Command command : x.blocked.repliedTo(loop)) {
       replies.add(withId(command.id(), command.told()));
     }
+    boolean mayWaitForCopy = false;
     for (int at = 0; at < x.args.length(1); at += Long.BYTES) {
       long id = id(x.args, 1, at);
       BlockedCommands.Command command = x.blocked.find(id);
@@ -212,6 +213,11 @@ public final class BlockingCommands {
       } else {
         // A command that waits for a lock belongs to its session, whose connection may be new too.
         x.blocked.hear(command.from().id());
+        boolean isLocked = x.settings().followsVersion11() && x.transactions.locks().isWaiting(id);
+        mayWaitForCopy |= isLocked;
+        if (isLocked && x.transactions.isCopying(x.now)) {
+          replies.add(withId(id, new Signal.Copying().reply()));
+        }
       }
     }
     x.reply.array(replies.size());
@@ -220,6 +226,9 @@ public final class BlockingCommands {
         return;
       }
       x.reply.bulk(reply);
+    }
+    if (mayWaitForCopy) {
+      x.result.repliedAtRandom(); // A replica that has just loaded a snapshot knows of no copy.
     }
   }
 

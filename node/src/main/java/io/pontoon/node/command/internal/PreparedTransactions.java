@@ -87,6 +87,9 @@ public final class PreparedTransactions {
     x.blocked.hear(header.loop());
     Id id = new Id(header.loop(), header.number());
     Part held = x.transactions.part(id);
+    if (held != null && header.has(PartHeader.HOLDS) && header.has(PartHeader.NO_ERRORS)) {
+      x.transactions.copies(id, x.now);
+    }
     if (held == null && x.transactions.isGivenUp(id, header.known())
         || held != null && held.isGranted()) {
       x.reply.raw(Refusal.ENDED.reply());

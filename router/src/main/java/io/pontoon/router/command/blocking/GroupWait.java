@@ -57,6 +57,9 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     /** Receives {@link Signal.PushProposed} or {@link Signal.TokenReturned}. */
     default void notified(Signal signal) {}
 
+    /** Receives {@link Signal.Copying}. */
+    default void waitsForCopy() {}
+
     /** Receives the command's reply, or {@link Signal.Resend} if it must be sent again. */
     void finished(byte[] from, int offset, int length);
 
@@ -261,6 +264,12 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     if (signal instanceof Signal.PushProposed || signal instanceof Signal.TokenReturned) {
       if (owner != null) {
         owner.notified(signal);
+      }
+      return false;
+    }
+    if (signal instanceof Signal.Copying) {
+      if (owner != null) {
+        owner.waitsForCopy();
       }
       return false;
     }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Commands that wait at their groups, which send the replies when there are any. Whenever a group
@@ -88,6 +89,7 @@ public final class LateCommands implements LateReplies {
   private final CommandSpec keepReplies;
   private final CommandSpec waitOn;
   private final CommandSpec outcome;
+  private final CommandSpec prepare;
   private final KeptOutcomes keptOutcomes;
 
   /** By this the groups know the loop. */
@@ -114,6 +116,7 @@ public final class LateCommands implements LateReplies {
     this.keepReplies = table.internal("keep_replies");
     this.waitOn = table.internal("wait_on");
     this.outcome = table.internal("outcome");
+    this.prepare = table.internal("prepare");
     this.keptOutcomes = new KeptOutcomes(loop, this);
     this.self = randomness.nextLong();
   }
@@ -121,6 +124,10 @@ public final class LateCommands implements LateReplies {
   /** The number by which groups know this loop. */
   long self() {
     return self;
+  }
+
+  boolean isPart(MovedCommand command) {
+    return command.id() == prepare.id();
   }
 
   /** A command with this id may wait at its group. */
@@ -365,6 +372,7 @@ public final class LateCommands implements LateReplies {
       each.giveUp();
     }
     ClusterClient cluster = loop.clusterClient();
+    Set<Integer> withLongWaits = groupsWithLongWaits(now);
     for (Map.Entry<Integer, Group> each : groups.entrySet()) {
       Group group = each.getValue();
       if (!group.ended.isEmpty()) {
@@ -374,6 +382,9 @@ public final class LateCommands implements LateReplies {
       long connection = cluster.connectionToLeader(each.getKey());
       // Only a request finds a leader again that was silent, since no election announces it.
       long interval = group.mayKeepOrphan || connection == 0 ? ASK_SOON_NANOS : ASK_NANOS;
+      if (withLongWaits.contains(each.getKey())) {
+        interval = Math.min(interval, cluster.deadline() / 8);
+      }
       group.mayKeepOrphan &= !isRemoved(each.getKey());
       if ((connection != 0 && connection != group.askedBy) || now - group.askedAt > interval) {
         ask(each.getKey(), group, connection, now);
@@ -388,6 +399,18 @@ public final class LateCommands implements LateReplies {
                     && group.waiting.isEmpty()
                     && group.ended.isEmpty()
                     && group.asked.isEmpty());
+  }
+
+  /**
+   * The groups at which a command has waited for a lock for a quarter of its time. They are asked
+   * whether a copy is the reason; see {@link Signal.Copying}.
+   */
+  private Set<Integer> groupsWithLongWaits(long now) {
+    long soon = now + loop.clusterClient().deadline() / 4 * 3;
+    return locked.values().stream()
+        .filter(each -> each.deadline() < soon)
+        .map(LockedCommand::group)
+        .collect(Collectors.toSet());
   }
 
   /**

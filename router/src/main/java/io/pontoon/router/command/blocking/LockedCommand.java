@@ -1,6 +1,7 @@
 package io.pontoon.router.command.blocking;
 
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.GroupLink;
@@ -35,7 +36,17 @@ final class LockedCommand implements GroupWait.Owner {
   /** Whether the command's deadline has passed, and no sink waits for its result any more. */
   private boolean isDropped;
 
+  /** Whether the command is a transaction's part, whose other parts may hold keys meanwhile. */
+  private final boolean isPart;
+
+  private long deadline;
+
+  /** Whether the part has been withdrawn, so that its transaction begins again. */
+  private boolean yields;
+
   LockedCommand(RouterLoop loop, LateCommands late, int group, long id, MovedCommand command) {
+    this.isPart = late.isPart(command);
+    this.deadline = command.deadline();
     this.cluster = loop.clusterClient();
     this.loop = loop;
     this.group = group;
@@ -51,7 +62,25 @@ final class LockedCommand implements GroupWait.Owner {
   }
 
   long deadline() {
-    return command.deadline();
+    return deadline;
+  }
+
+  int group() {
+    return group;
+  }
+
+  /**
+   * A part does not wait on: the clients that wait for its transaction's keys in other groups would
+   * not learn of the copy.
+   */
+  @Override
+  public void waitsForCopy() {
+    cluster.copies().note(loop.now());
+    deadline = cluster.copies().extend(deadline);
+    if (isPart && !yields) {
+      yields = true;
+      wait.end();
+    }
   }
 
   /** Called when the deadline has passed. */
@@ -85,6 +114,11 @@ final class LockedCommand implements GroupWait.Owner {
   @Override
   public void ended() {
     leaveLink();
+    if (yields && !isOverdue) {
+      byte[] refusal = Refusal.LOCKED.reply();
+      sink.onReply(refusal, 0, refusal.length);
+      return;
+    }
     sink.onError(
         Failure.of(
             "BUSY a transaction holds keys of group "

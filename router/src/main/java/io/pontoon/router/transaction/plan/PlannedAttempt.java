@@ -68,6 +68,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   private static final int USED_AT_ONCE_MAX = 1 << 20;
 
   private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;
+  private static final int COPIES = PartHeader.HOLDS | PartHeader.NO_ERRORS;
 
   private final PlannedBatch history;
   private final RouteTable routes;
@@ -359,10 +360,10 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
             calls.containsKey(group)
                 ? part(
                     group,
-                    PartHeader.HOLDS,
+                    COPIES,
                     plan.encode(group, calls.get(group), false, context.compound),
                     unnamed.apply(group))
-                : renewal(group),
+                : part(group, COPIES, new CommandList(), List.of()),
         () -> {
           Map<Integer, byte[]> replies = triedLocked;
           replies.keySet().retainAll(calls.keySet());

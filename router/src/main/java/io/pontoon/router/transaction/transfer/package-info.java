@@ -9,6 +9,9 @@
  * pieces to the destination's group. The pieces are marked for lazy freeing until the commit, so an
  * abort needs no cleanup.
  *
+ * <p>Clients of these keys wait while the copy progresses. A router asks the groups at which its
+ * commands have waited long, and {@code CopyProgress} extends the deadlines.
+ *
  * <p>Rejected: copying without locks, which needs a change listener that outlives leaders; a hidden
  * growing key, which eviction and backups would see half built.
  *

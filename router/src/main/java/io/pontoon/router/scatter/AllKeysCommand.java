@@ -59,6 +59,10 @@ record AllKeysCommand(
         : spec;
   }
 
+  boolean isFlush() {
+    return spec.isWrite() && spec.across() != Across.SWAP;
+  }
+
   boolean isScan() {
     return spec.across() == Across.SCAN;
   }

@@ -293,7 +293,7 @@ public final class TransactionParts {
   public boolean needsPlan() {
     return (mayFailInPart || carriesData && (writesStreams || !ofAllKeys.isEmpty()))
         && clusterVersion() >= ClusterVersion.LOCKED_TRIALS
-        && ofAllKeys.stream().noneMatch(each -> each.spec().isWrite());
+        && ofAllKeys.stream().noneMatch(AllKeysCommand::isFlush);
   }
 
   /** Null while keyspace events are off. */

@@ -11,8 +11,10 @@ import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.Scenario;
+import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimProcess;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -191,6 +193,22 @@ final class LargeValuesTest extends Scenario {
         "MULTI; SWAPDB 0 1; RENAME <s> <t>; STRLEN <t>; SELECT 1; GETDEL <t>; EXEC",
         "[+OK, +OK, :600001, +OK, $old]");
     nothingIsLeft();
+  }
+
+  @Test
+  void aBlockWithASwapReadsAllStreamsOrNoneAndFailsNoOtherWatch() {
+    begin(1);
+    expect("XGROUP CREATE <s> g 0 MKSTREAM; XADD <s> 1 f v; SADD {<s>}set a", ":1");
+    String read = call(keyed("MULTI; SWAPDB 1 2; XREADGROUP GROUP g me STREAMS <s> <t> > >; EXEC"));
+    assertTrue(read.startsWith("[+OK, -NOGROUP"), read);
+    expect("XPENDING <s> g - + 1", "[]");
+
+    SimClient watcher = client();
+    Supplier<String> watched = ask(watcher, router(1), keyed("WATCH {<s>}set"), null, false);
+    await("the watch", () -> watched.get() != null);
+    expect("MULTI; SWAPDB 1 2; SUNIONSTORE <t> {<s>}set; EXEC", "[+OK, :1]");
+    ask(watcher, router(1), keyed("MULTI; SCARD <t>; EXEC"), "[:1]", true);
+    judge();
   }
 
   @Test

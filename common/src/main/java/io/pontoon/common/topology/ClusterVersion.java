@@ -294,6 +294,9 @@ public final class ClusterVersion {
   /** From here on a planned part that only holds its keys can return the replies of its trial. */
   @Replayed public static final int LOCKED_TRIALS = 11;
 
+  /** From here on a router may ask the controller to pin the slots of a script. */
+  public static final int GATHERED_SCRIPTS = 11;
+
   /** From here on the settings may hold the cluster's role as a standby. */
   public static final int STANDBY = 11;
 

@@ -116,6 +116,11 @@ public final class UsageObserver {
       }
     }
 
+    /** The slots that it has used so far; empty if they are too many for a pin. */
+    public List<Integer> slots() {
+      return all.size() == 1 || all.isPinnable() ? all.toList() : List.of();
+    }
+
     /** Call it once, when the script has committed. */
     public void end() {
       if (all.size() > declared) {

@@ -15,6 +15,7 @@ import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.PrivateKeyspace;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.read.WaitSyntax;
 import io.pontoon.router.scatter.ScanCursor;
 import io.pontoon.router.status.ProtocolSamples;
@@ -126,7 +127,7 @@ public final class ScriptProcedure implements Procedure {
     if (borrowed == 0 || planner.tryHold(borrowed)) {
       new Pass(planner, permit, result).begin();
     } else {
-      planner.retry(10 * RETRY_NANOS, TOO_MANY);
+      waitForMemory(planner);
     }
   }
 
@@ -271,7 +272,7 @@ public final class ScriptProcedure implements Procedure {
       } else if (permit.isKilled()) {
         planner.cancel(KILLED);
       } else if (steps() > STEPS_MAX) {
-        planner.exceeded(TOO_MANY_STEPS);
+        planner.exceeded(Failure.of(TOO_MANY_STEPS));
         return false;
       } else if (!isLong && (awaitsLong || steps() > STEPS_LONG) && planner.detach()) {
         isLong = true;
@@ -295,9 +296,11 @@ public final class ScriptProcedure implements Procedure {
       long missing = invocation.memoryInGroup() - memoryMax;
       if (beganLarge && (missing <= 0 || !planner.couldHold(missing))) {
         planner.exceeded(
-            "ERR the script was stopped at its limit of "
-                + (memoryMax >> 20)
-                + " MiB of memory; not executed");
+            new Failure(
+                missing > 0 ? Failure.Kind.TOO_LARGE : Failure.Kind.ERR,
+                "ERR the script was stopped at its limit of "
+                    + (memoryMax >> 20)
+                    + " MiB of memory; not executed"));
       } else {
         isLarge = true;
         borrowed = beganLarge ? missing : 0;

@@ -80,14 +80,17 @@ public final class ScriptRouting {
    * @param command the arguments of the client's EVAL or FCALL
    */
   public GroupRequest sliced(Invocation invocation, Args command, ScriptContext context) {
-    ScriptHistory history = history(invocation);
-    int group =
-        history.isLong()
-                && CommandCodec.sizeBound(command) <= SLICED_BYTES_MAX
-                && mayEverTravel(invocation, context)
-            ? groupOfKeys(invocation, context)
-            : ROUTER;
+    return history(invocation).isLong()
+        ? slicedIn(groupOfKeys(invocation, context), invocation, command, context)
+        : null;
+  }
+
+  /** The request to run it in slices in this group; null if no group may run it. */
+  public GroupRequest slicedIn(
+      int group, Invocation invocation, Args command, ScriptContext context) {
     return group == ROUTER
+            || CommandCodec.sizeBound(command) > SLICED_BYTES_MAX
+            || !mayEverTravel(invocation, context)
         ? null
         : new GroupRequest(
             group,
@@ -97,7 +100,7 @@ public final class ScriptRouting {
                 command,
                 ScriptRequest.WHOLE_GROUP | messageFlag(group, context),
                 context),
-            List.of(new GroupRequest.Use(history, 0)));
+            List.of(new GroupRequest.Use(history(invocation), 0)));
   }
 
   private static int groupOfKeys(Invocation invocation, ScriptContext context) {

@@ -55,7 +55,7 @@ class LargeRepliesTest {
 
   @BeforeAll
   static void start() {
-    cluster = TestCluster.configured(1, 3, "--set=memory.max=2gb");
+    cluster = TestCluster.configured(1, 3, "--set=memory.max=2gb", "--set=placement.pins=manual");
     cluster.restart("node1", command -> withHeap(1024, command));
     cluster.restart(TestCluster.router(), command -> withHeap(HEAP_MIB, command));
     cluster.awaitWritable();

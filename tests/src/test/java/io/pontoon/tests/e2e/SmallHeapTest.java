@@ -8,6 +8,7 @@ import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,44 @@ class SmallHeapTest {
       }
       cluster.assertNoDeaths();
     }
+  }
+
+  /** The router has less heap than the value, so the script's slots must move into one group. */
+  @Test
+  void aScriptOverGroupsReadsAValueThatOnlyAGroupCanHold() {
+    String script = "return redis.call('INCRBY', KEYS[1], #redis.call('GET', %s))";
+    int length = 40 << 20;
+    try (TestCluster cluster = TestCluster.configured(1, 2, "--set=memory.max=1gb")) {
+      cluster.restart("node1", command -> withHeap(512, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(64, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        client.ask("SETRANGE", "large", Integer.toString(length - 1), "x");
+        String declared = script.formatted("KEYS[2]");
+        String sum = keyApartFromLarge(client);
+        client.ask("REBALANCE", "PAUSE");
+        assertTrue(client.call("EVAL", declared, "2", sum, "large").text().startsWith("OOM"));
+
+        client.ask("REBALANCE", "START");
+        assertEquals(length, client.ask("EVAL", declared, "2", sum, "large").number());
+        assertEquals(2 * length, client.ask("EVAL", declared, "2", sum, "large").number());
+        String undeclared = script.formatted("'large'");
+        assertEquals(
+            length, client.ask("EVAL", undeclared, "1", keyApartFromLarge(client)).number());
+        assertEquals(
+            length, client.ask("EVAL", "return #redis.call('GET', 'large')", "0").number());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  private static String keyApartFromLarge(RespConnection client) {
+    long group = LargeReadCases.groupOf(client, "large");
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> "sum" + i)
+        .filter(key -> LargeReadCases.groupOf(client, key) != group)
+        .findFirst()
+        .orElseThrow();
   }
 
   /** The collector is the production one, because it decides how much of a heap is usable. */

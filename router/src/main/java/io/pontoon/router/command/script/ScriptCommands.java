@@ -9,6 +9,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.search.SearchHandlers;
+import io.pontoon.router.locality.SlotGathering;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handler;
@@ -18,6 +19,7 @@ import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.script.CatalogCommand;
 import io.pontoon.router.script.ExecRouting;
+import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.script.ScriptContext;
 import io.pontoon.router.script.ScriptOwner;
@@ -162,15 +164,44 @@ public final class ScriptCommands {
     ScriptProcedure inRouter = procedure(invocation, database, result);
     // Tracking begins at a call, and would miss a change since an earlier prefetch.
     boolean readsAhead = own.client().tracking() == null;
-    Procedure procedure =
-        new SlicedProcedure(
-            invocation,
-            database,
-            result,
-            loop.clients().scripts(),
-            () -> scriptRouting.sliced(invocation, own.args(), context.get()),
-            readsAhead ? inRouter.readingAhead(scriptRouting) : inRouter);
-    planned.run(result.transaction(own.session(), own.spec(), own.args(), procedure));
+    ScriptProcedure procedure = readsAhead ? inRouter.readingAhead(scriptRouting) : inRouter;
+    Consumer<Supplier<GroupRequest>> run =
+        requests ->
+            planned.run(
+                result.transaction(
+                    own.session(),
+                    own.spec(),
+                    own.args(),
+                    new SlicedProcedure(
+                        invocation,
+                        database,
+                        result,
+                        loop.clients().scripts(),
+                        requests,
+                        procedure)));
+    result.ifRouterIsTooSmall(
+        (slots, failure) -> {
+          Supplier<GroupRequest> inGroup =
+              () -> {
+                ScriptContext now = context.get();
+                int group = now.routes().groupOf(slots.getFirst());
+                return scriptRouting.slicedIn(group, invocation, own.args(), now);
+              };
+          if (context.get().routes().groups().length == 1 || inGroup.get() == null) {
+            result.onError(failure);
+            return;
+          }
+          Consumer<Boolean> then =
+              areTogether -> {
+                if (areTogether) {
+                  run.accept(inGroup);
+                } else {
+                  result.onError(failure);
+                }
+              };
+          new SlotGathering(loop, slots, then).begin();
+        });
+    run.accept(() -> scriptRouting.sliced(invocation, own.args(), context.get()));
   }
 
   private ScriptProcedure procedure(Invocation invocation, int database, ScriptResult result) {

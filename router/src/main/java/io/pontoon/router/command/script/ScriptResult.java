@@ -31,6 +31,7 @@ import io.pontoon.router.transaction.plan.Procedure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -68,6 +69,9 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   private PendingCalls.Call unanswered;
 
+  /** See {@link #ifRouterIsTooSmall}; null for none. */
+  private BiConsumer<List<Integer>, Failure> tooSmall;
+
   ScriptResult(
       CommandTable table,
       Routing routing,
@@ -102,6 +106,14 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
           procedure.run(planner, reply);
         },
         this);
+  }
+
+  /**
+   * Sets what happens, once, instead of failing a script that needs more than the router's heap.
+   * {@code remedy} takes the slots that the script has used.
+   */
+  void ifRouterIsTooSmall(BiConsumer<List<Integer>, Failure> remedy) {
+    tooSmall = remedy;
   }
 
   @Override
@@ -285,6 +297,12 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void onError(Failure failure) {
+    BiConsumer<List<Integer>, Failure> remedy = tooSmall;
+    tooSmall = null;
+    if (remedy != null && failure.is(Failure.Kind.TOO_LARGE) && !usage.slots().isEmpty()) {
+      remedy.accept(usage.slots(), failure);
+      return;
+    }
     Failure error = isExec ? failure.ofExec() : failure;
     audit(AuditRecord.codeOf(error.text()));
     sink.onError(new Failure(error.kind(), error.text().replace('\r', ' ').replace('\n', ' ')));

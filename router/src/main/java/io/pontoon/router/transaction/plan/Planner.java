@@ -511,9 +511,9 @@ public final class Planner {
    * As {@link #cancel}, if the replies that the procedure has had still hold. Trials take no locks,
    * so it may have been misled by a mixture of states; then it runs again.
    */
-  public void exceeded(String error) {
+  public void exceeded(Failure error) {
     List<Integer> groups = List.copyOf(plan.groups());
-    Runnable checked = new Countdown(groups.size() + 1, () -> cancel(error));
+    Runnable checked = new Countdown(groups.size() + 1, () -> attempt.fail(error));
     for (int group : groups) {
       attempt.trial(group, plan.calls(group), true, reply -> checked.run());
     }

@@ -63,8 +63,10 @@
  * <p>A locked trial follows a chunk with all earlier writes. Only then is a flush or swap executed
  * before the commit.
  *
- * <p>Rejected: moving the slots into one group. A slot can be far larger than the value, and the
- * command would depend on the controller and on rebalancing.
+ * <p>Rejected: moving the slots into one group instead of staging. A slot can be far larger than
+ * the value, and the command would depend on the controller and on rebalancing. Only a script whose
+ * own values outgrow the router's heap has no other way: {@code SlotGathering} pins the slots that
+ * it has used, and their group runs it in slices.
  *
  * <h2>When a group leaves a script to the router</h2>
  *

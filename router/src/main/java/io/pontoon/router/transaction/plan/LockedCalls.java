@@ -177,7 +177,9 @@ final class LockedCalls {
           if (steps.isCertainRename() && attempt.mayAssume(rows.withStaged())) {
             // A trial would copy a long string twice in each group, and again to undo that.
             byte[] reply = spec.across() == Across.RENAME ? Planner.OK : RENAMED;
-            execute(callsOf(parts, flags).values(), () -> then.accept(reply));
+            Collection<List<Call>> calls = callsOf(parts, flags).values();
+            calls.forEach(its -> its.forEach(plan::predict));
+            execute(calls, () -> then.accept(reply));
           } else {
             finish(spec, parts, flags, reply -> reply[0] == '-', then);
           }

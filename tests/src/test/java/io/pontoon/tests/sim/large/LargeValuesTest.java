@@ -211,6 +211,17 @@ final class LargeValuesTest extends Scenario {
     judge();
   }
 
+  /** The replies of a planned block are fetched in advance, without its renames between groups. */
+  @Test
+  void aBlockSeesThatItsRenameHasRemovedTheSource() {
+    begin(1);
+    fill("XADD <s> *", "# ~", 6);
+    expect(
+        "MULTI; RENAME <s> <t>; XLEN <s>; RENAME <s> {<s>}other; XTRIM <t> MAXLEN 5; EXEC",
+        "[+OK, :0, -ERR no such key, :1]");
+    nothingIsLeft();
+  }
+
   @Test
   void aSortReadsTheFieldsOfThousandsOfHashes() {
     begin(1);

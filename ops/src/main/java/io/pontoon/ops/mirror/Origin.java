@@ -1,5 +1,6 @@
 package io.pontoon.ops.mirror;
 
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,11 @@ public record Origin(String cluster, String timeline, long cutTime, long dataByt
     }
     String[] words = text.split(" ", -1);
     return new Origin(words[0], words[1], Long.parseLong(words[2]), Long.parseLong(words[3]));
+  }
+
+  /** Whether the mirror with this INFO runs without {@code --for}, and so sends all data. */
+  public static boolean isForPontoon(Map<String, String> info) {
+    return info.getOrDefault("mirror_for", "pontoon").equals("pontoon");
   }
 
   public String text() {

@@ -48,6 +48,7 @@ public final class FileImport {
   public void run(Destination target, ImportOptions options, Consumer<String> out) {
     messages = new Messages(out, report);
     TargetState state = new TargetState(target.place());
+    state.requireUnfed();
     try (DataFiles files = DataFiles.at(path, options.tempDirectory());
         ExpiryLease pause = new ExpiryLease(target.place())) {
       lease = pause;

@@ -2,7 +2,6 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
-import io.pontoon.ops.mirror.Origin;
 import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.Source;
@@ -56,6 +55,7 @@ public final class LiveImport {
       } else if (options.has(ImportOptions.Flag.READ_ONLY)) {
         throw new TransferException("--read-only needs a mirror as the source");
       }
+      state.requireUnfed();
       Defaults defaults = Defaults.read(source, target.place());
       defaults.describe(messages::say);
       StaleKeys stale = new StaleKeys(defaults, messages);
@@ -81,8 +81,7 @@ public final class LiveImport {
   private void feedStandby(Source source, Destination target, TargetState state) {
     try (StandbyFence fence = new StandbyFence(target.place(), state, options, messages);
         SourceServer mirror = new SourceServer(from)) {
-      // The dump is checked too, but writing it would stall the mirror at each refused start.
-      fence.requireFollowed(Origin.parse(mirror.info("replication").get(Origin.FIELD)));
+      fence.requireSuitable(SourceServer.fields(mirror.call("INFO", "replication", "mirror")));
       Destination fenced = new Destination(fence.writer(), target.connections());
       StaleKeys stale = new StaleKeys(Defaults.NONE, messages);
       ImportRun run = new ImportRun(source, fenced, state, options, report, messages, stale, fence);

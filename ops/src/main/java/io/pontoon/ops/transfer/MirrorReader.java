@@ -151,7 +151,7 @@ public final class MirrorReader implements AutoCloseable {
           throw failed;
         } else if (failing.millis() > retryMillis) {
           throw new TransferException(
-              failed.getMessage() + "; check the mirror, or raise --retry-seconds", failed);
+              failed.getMessage() + "; check the mirror and --from", failed);
         }
       }
     }

@@ -2,6 +2,7 @@ package io.pontoon.ops.transfer;
 
 import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.command.option.Standby.Phase;
+import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.mirror.Origin;
@@ -14,6 +15,7 @@ import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.standby.Rehearsal;
 import io.pontoon.ops.transfer.standby.StandbyRole;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -88,8 +90,27 @@ final class StandbyFence implements AutoCloseable {
     return run != 0;
   }
 
-  /** Refuses the cluster's own archive, and without its token any but the followed source. */
-  void requireFollowed(Origin origin) {
+  /** Judges a mirror by its INFO, because a dump would stall it at each refused start. */
+  void requireSuitable(Map<String, String> mirror) {
+    requireFollowed(Origin.parse(mirror.get(Origin.FIELD)), start);
+    if (!isFenced()) {
+      target.requireUnfed();
+    }
+    if (!Origin.isForPontoon(mirror)) {
+      String why = "a mirror with --for may leave out keys and features; use one without it";
+      if (options.has(Flag.READ_ONLY) || (start.isStandby() && start.isReadOnly())) {
+        throw new TransferException("Pontoon keeps its keys, because " + why);
+      }
+      messages.say("warning: " + why);
+    }
+  }
+
+  /**
+   * Refuses the cluster's own archive, and without its token any but the followed source.
+   *
+   * @param reached a source before this state's cut is an outdated copy of the archive
+   */
+  private void requireFollowed(Origin origin, Standby reached) {
     target.requireOtherThan(origin);
     Standby state = role.known();
     Origin last = admitted;
@@ -105,6 +126,12 @@ final class StandbyFence implements AutoCloseable {
         && !followed.equals(source)
         && !followed.startsWith(Origin.UNKNOWN.cluster())) {
       why = "it follows the cluster " + followed + ", but the mirror has the cluster " + source;
+    } else if (reached.isStandby()
+        && reached.phase() != Phase.LOADING
+        && origin.cutTime() < reached.cutTime()) {
+      why =
+          "it has the writes up to %s, but the mirror only up to %s"
+              .formatted(Times.shown(reached.cutTime()), Times.shown(origin.cutTime()));
     } else {
       return;
     }
@@ -125,7 +152,8 @@ final class StandbyFence implements AutoCloseable {
   void admit(Rehearsal dump, long keys, boolean replaces) {
     Origin origin = dump.origin();
     try {
-      requireFollowed(origin);
+      // The first dump may be an older one that another follower is still reading.
+      requireFollowed(origin, admitted == null ? Standby.NONE : role.known());
       if (replaces) {
         requireReplacement(keys);
         target.requireFit(dump);
@@ -138,7 +166,10 @@ final class StandbyFence implements AutoCloseable {
 
   private void requireReplacement(long keys) {
     long before = options.has(Flag.ALLOW_EMPTY) ? 0 : target.keys();
-    if (Origin.isEmptied(before, keys) && (keys == 0 || start.isStandby() || admitted != null)) {
+    // A first import of a few keys must work as in release 0.7.0, which had neither role nor flag.
+    boolean isGuarded =
+        start.phase() != Phase.NONE || options.has(Flag.READ_ONLY) || admitted != null;
+    if (Origin.isEmptied(before, keys) && (keys == 0 || isGuarded)) {
       throw new TransferException(
           "Pontoon keeps its %s keys, which may be the last copy, because the mirror has only %s; to delete them, add --allow-empty"
               .formatted(TransferReport.shown(before), TransferReport.shown(keys)));

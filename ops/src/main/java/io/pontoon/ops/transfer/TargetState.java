@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.ring.Database;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Endpoint;
@@ -202,6 +203,18 @@ final class TargetState {
       throw new TransferException(
           "Pontoon is unchanged, because the mirror follows the archive of this same cluster; name"
               + " the standby with --server");
+    }
+  }
+
+  /** Refuses a standby that is being fed, for an import that would not fence the other one. */
+  void requireUnfed() {
+    try (SourceServer server = new SourceServer(place)) {
+      if (Standby.Phase.FOLLOWING.word().equals(server.info("standby").get("standby_state"))) {
+        throw new TransferException(
+            "nothing was imported, because Pontoon is a standby that another import feeds; check"
+                + " --server, or run 'pontoon promote'. Only an import from a mirror with --flush"
+                + " can take over");
+      }
     }
   }
 

@@ -46,6 +46,7 @@ final class MockMirror implements AutoCloseable {
 
   volatile String cluster = "a1";
   volatile String timeline = "b2";
+  volatile String server = "pontoon";
   volatile long dataBytes;
   volatile int valueBytes = 1;
   volatile List<String> definitions = List.of();
@@ -75,6 +76,12 @@ final class MockMirror implements AutoCloseable {
     for (Socket client : clients) {
       client.close();
     }
+  }
+
+  /** Restarts on a copy of the archive that lacks the last minute. */
+  synchronized void restartEarlier(String... dumped) throws IOException {
+    cutTime -= 60_000;
+    restart(State.READY, dumped);
   }
 
   /** Sends a batch. Spaces separate the words of a command. */
@@ -148,6 +155,8 @@ final class MockMirror implements AutoCloseable {
                   + (state == State.LOADING ? 0 : 1)
                   + "\r\nmirror_idle_polls:"
                   + ++polls
+                  + "\r\nmirror_for:"
+                  + server
                   + "\r\n"
               : "";
       if (words.contains("replication")) {

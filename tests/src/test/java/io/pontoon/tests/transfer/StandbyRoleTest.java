@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.command.option.Standby;
 import io.pontoon.common.command.option.Standby.Phase;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.source.SentinelLookup;
 import io.pontoon.ops.source.SourceServer;
+import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
@@ -112,6 +114,90 @@ class StandbyRoleTest {
     rig.mirror.restart(State.READY);
     load("", Flag.ALLOW_EMPTY);
     assertEquals(List.of(), rig.keys());
+  }
+
+  @Test
+  void anOutdatedCopyOfTheArchiveNeedsAToken() throws IOException {
+    try (RunningImport running = rig.follow("a", "b")) {
+      awaitFollowing();
+      rig.mirror.restartEarlier("a");
+      assertHas("but the mirror only up to", running.failure());
+    }
+    String token = tokenOf(refusal(""));
+    assertHas("but the mirror only at", rig.promote(true));
+    assertEquals(List.of("a", "b"), rig.keys());
+    load(token);
+    assertEquals(List.of("a"), rig.keys());
+  }
+
+  @Test
+  void anImportThatCannotFenceTheRunningOneIsRefused() throws IOException {
+    rig.mirror.restart(State.READY, "a");
+    try (RunningImport running = rig.start("")) {
+      awaitFollowing();
+      try (RunningImport second =
+          new RunningImport(
+              SentinelLookup.none(RunningImport.at(rig.mirror.port())),
+              RunningImport.at(standby.port()),
+              ImportOptions.of(Flag.REPLACE))) {
+        assertHas("a standby that another import feeds", second.failure());
+      }
+      assertTrue(running.stop(), running::output);
+    }
+  }
+
+  private void awaitFollowing() {
+    Await.until(
+        "the role", Await.PATIENCE, () -> StandbyRig.state(standby).phase() == Phase.FOLLOWING);
+  }
+
+  @Test
+  void aMirrorForAnotherServerNeitherFeedsNorPromotesAStandby() throws IOException {
+    try (RunningImport running = rig.follow("a", "document")) {
+      assertTrue(running.stop(), running::output);
+    }
+    rig.mirror.server = "valkey-9.1";
+    rig.mirror.restart(State.READY, "a");
+    assertHas("a mirror with --for", refusal(""));
+    assertHas("a mirror with --for", rig.promote(true));
+  }
+
+  @Test
+  void aNearlyEmptySourceReplacesNeitherAnOldNorAPromotedCluster() throws IOException {
+    String[] keys = IntStream.range(0, 101).mapToObj(i -> "key" + i).toArray(String[]::new);
+    rig.mirror.restart(State.READY, keys);
+    load("");
+    assertHas("promoted, with", rig.promote(false));
+    rig.mirror.restart(State.READY, "a");
+    assertHas("--allow-empty", refusal(tokenOf(refusal(""))));
+    StandbyRig.forgetRole(standby);
+    try (RunningImport running = rig.start("", Flag.READ_ONLY)) {
+      assertHas("--allow-empty", running.failure());
+    }
+    assertEquals(keys.length, rig.keys().size());
+  }
+
+  @Test
+  void aPromotionRemovesDefinitionsThatARestartedMirrorHasNeverSent() throws IOException {
+    rig.mirror.restart(State.READY, "a");
+    load("");
+    for (String index : List.of("dropped", "changed", "same")) {
+      assertEquals("OK", rig.ask("FT.CREATE " + index + " SCHEMA t TEXT"));
+    }
+    rig.ask("FT.ALIASADD lostByARebuild same");
+    rig.ask("FT.DICTADD words deleted kept");
+    rig.mirror.definitions =
+        List.of(
+            "FT.CREATE changed SCHEMA n NUMERIC",
+            "FT.CREATE same SCHEMA t TEXT",
+            "FT.DICTADD words kept");
+    assertHas("promoted, with", rig.promote(true));
+    assertEquals(
+        List.of("changed", "same"), call(standby, "FT._LIST").texts().stream().sorted().toList());
+    assertFalse(call(standby, "FT.SEARCH", "changed", "@n:[1 2]").isError());
+    assertFalse(call(standby, "FT.INFO", "lostByARebuild").isError());
+    assertEquals(List.of("kept"), call(standby, "FT.DICTDUMP", "words").texts());
+    assertEquals(List.of("a"), rig.keys());
   }
 
   @Test

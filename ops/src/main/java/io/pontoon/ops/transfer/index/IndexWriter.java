@@ -275,7 +275,7 @@ public final class IndexWriter {
   }
 
   /** Whether Pontoon's index of this name has the same definition, as far as FT.INFO tells. */
-  private static boolean isSame(List<String> words, Reply info) {
+  public static boolean isSame(List<String> words, Reply info) {
     String name = words.getFirst();
     try {
       RespWriter described = new RespWriter(256);

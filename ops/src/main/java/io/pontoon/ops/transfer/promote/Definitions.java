@@ -6,7 +6,13 @@ import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +22,53 @@ final class Definitions {
   private static final String RULE_EXISTS = "already has a src rule";
 
   private Definitions() {}
+
+  /**
+   * The commands that remove the indexes and words of a standby that are not among the definitions.
+   * A mirror that has restarted does not know what the standby's dump had.
+   */
+  static List<List<byte[]>> removals(List<List<byte[]>> definitions, Pipeline to) {
+    Map<String, List<String>> indexes = new HashMap<>();
+    Map<String, Set<String>> dictionaries = new HashMap<>();
+    for (List<byte[]> command : definitions) {
+      List<String> words =
+          command.stream()
+              .skip(1)
+              .map(word -> new String(word, StandardCharsets.ISO_8859_1))
+              .toList();
+      String name = Words.keyword(command.getFirst());
+      if (name.equals("FT.CREATE")) {
+        indexes.put(words.getFirst(), words);
+      } else if (name.equals("FT.DICTADD")) {
+        dictionaries
+            .computeIfAbsent(words.getFirst(), _ -> new HashSet<>())
+            .addAll(words.subList(1, words.size()));
+      }
+    }
+    List<List<byte[]>> removals = new ArrayList<>();
+    for (String name : listed(to, "FT._LIST")) {
+      List<String> wanted = indexes.get(name);
+      if (wanted == null
+          || !IndexWriter.isSame(wanted, to.insist(command("FT.INFO", name), true))) {
+        removals.add(command("FT._DROPINDEXIFX", name));
+      }
+    }
+    dictionaries.forEach(
+        (name, kept) ->
+            listed(to, "FT.DICTDUMP", name).stream()
+                .filter(word -> !kept.contains(word))
+                .forEach(word -> removals.add(command("FT.DICTDEL", name, word))));
+    return removals;
+  }
+
+  private static List<String> listed(Pipeline to, String... words) {
+    Reply reply = to.insist(command(words), true);
+    return reply.isError() ? List.of() : reply.texts();
+  }
+
+  private static List<byte[]> command(String... words) {
+    return Stream.of(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList();
+  }
 
   /**
    * Executes all commands, and reports each error other than that a definition exists.

@@ -112,11 +112,10 @@ public final class Promotion {
     }
     FinalCut cut = null;
     if (mirror != null) {
-      requireFollowed(state, FinalCut.now(mirror).origin());
-    }
-    if (mirror != null && state.isStandby()) {
-      cut = finalCut(mirror);
-      requireFollowed(state, cut.origin());
+      FinalCut first = FinalCut.now(mirror);
+      requireFollowed(state, first.origin());
+      cut = state.isStandby() ? finalCut(mirror) : null;
+      requireDefinitions(state, (cut == null ? first : cut).origin(), mirror);
     }
     List<List<byte[]>> definitions;
     try {
@@ -155,6 +154,19 @@ public final class Promotion {
     }
   }
 
+  /** The mirror's definitions replace the standby's, so they must be neither older nor fewer. */
+  private static void requireDefinitions(Standby state, Origin origin, MirrorReader mirror) {
+    requireFollowed(state, origin);
+    if (!Origin.isForPontoon(mirror.info())) {
+      throw new TransferException(
+          "a mirror with --for is not a standby's; correct --from, or leave it out");
+    } else if (!origin.equals(Origin.UNKNOWN) && origin.cutTime() < state.cutTime()) {
+      throw new TransferException(
+          "the standby is at %s, but the mirror only at %s; correct --from, or leave it out"
+              .formatted(Times.shown(state.cutTime()), Times.shown(origin.cutTime())));
+    }
+  }
+
   /** Fences the import, unless it has moved on from {@code held}. */
   private Standby decide(StandbyRole role, Standby held) {
     if (held.isStandby() && held.phase() != Phase.PAUSED) {
@@ -178,6 +190,9 @@ public final class Promotion {
     Endpoint follower = request.follower;
     try (Pipeline to =
         new Pipeline(new Endpoint(follower.place(), follower.access(), decided.run()))) {
+      if (request.mirror != null) {
+        Definitions.apply(Definitions.removals(definitions, to), null, to, report);
+      }
       Definitions.apply(definitions, cut, to, report);
     }
     return role.change(

@@ -207,7 +207,9 @@ class StandbyRoleTest {
       stale.ask("STANDBY", "WRITER", Long.toString(StandbyRig.state(standby).run()));
       try (RunningImport newer = rig.start("")) {
         newer.await(LEVEL);
-        assertFalse(older.failure().contains("holds a whole cut"), older::output);
+        // A progress line may say so rightly just after the load, which precedes the first LEVEL.
+        String ending = older.failure().split(LEVEL, 2)[1];
+        assertFalse(ending.contains("holds a whole cut"), older::output);
         assertHas("READONLY a newer import", stale.call("DEL", "a").utf8());
         rig.mirror.batch("RPUSH jobs 1");
         newer.awaitNext("then 1 commands" + LEVEL);

@@ -184,18 +184,23 @@ class StandbyRoleTest {
     for (String index : List.of("dropped", "changed", "same")) {
       assertEquals("OK", rig.ask("FT.CREATE " + index + " SCHEMA t TEXT"));
     }
-    rig.ask("FT.ALIASADD lostByARebuild same");
+    rig.ask("FT.SYNUPDATE same lostByARebuild word");
+    rig.ask("FT.ALIASADD deleted same");
+    rig.ask("FT.ALIASADD kept same");
     rig.ask("FT.DICTADD words deleted kept");
     rig.mirror.definitions =
         List.of(
             "FT.CREATE changed SCHEMA n NUMERIC",
             "FT.CREATE same SCHEMA t TEXT",
+            "FT.ALIASUPDATE kept same",
             "FT.DICTADD words kept");
     assertHas("promoted, with", rig.promote(true));
     assertEquals(
         List.of("changed", "same"), call(standby, "FT._LIST").texts().stream().sorted().toList());
     assertFalse(call(standby, "FT.SEARCH", "changed", "@n:[1 2]").isError());
-    assertFalse(call(standby, "FT.INFO", "lostByARebuild").isError());
+    assertFalse(call(standby, "FT.SYNDUMP", "same").parts().isEmpty());
+    assertFalse(call(standby, "FT.INFO", "kept").isError());
+    assertTrue(call(standby, "FT.INFO", "deleted").isError());
     assertEquals(List.of("kept"), call(standby, "FT.DICTDUMP", "words").texts());
     assertEquals(List.of("a"), rig.keys());
   }

@@ -88,7 +88,7 @@ public final class Follower implements MirrorState {
      *
      * @param followsFlush whether a flush or a reload lies between the last cut and this one
      */
-    void beforeCut(long keys, boolean followsFlush) throws IOException;
+    void beforeCut(long time, long keys, boolean followsFlush) throws IOException;
   }
 
   /** Opens the disk for downloads, which the follower closes. */
@@ -131,7 +131,7 @@ public final class Follower implements MirrorState {
         timeline,
         profile,
         new MemoryBound(memoryLimitBytes, 0, null),
-        (_, _) -> {},
+        (_, _, _) -> {},
         heapShare,
         scratch,
         progress);
@@ -350,7 +350,7 @@ public final class Follower implements MirrorState {
     String loss =
         state.read(
             () -> {
-              check.beforeCut(state.keys(), state.batch().mayHaveFlush());
+              check.beforeCut(cut.time(), state.keys(), state.batch().mayHaveFlush());
               if (!isReady) {
                 new CutExport(state, features).checkTypes();
               }

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.mirror.Origin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file in which a mirror remembers its timeline and about how many keys it has served. The
- * followers may hold the last copy, so they get another or an emptied source only if a flag says
- * so.
+ * The file in which a mirror remembers its timeline, and about how many keys and which time it has
+ * served. The followers may hold the last copy, so they get another, an outdated or an emptied
+ * source only if the operator says so.
  */
 @NullMarked
 public final class SourceRecord implements Follower.CutCheck {
@@ -27,6 +28,9 @@ public final class SourceRecord implements Follower.CutCheck {
 
   /** Replaces the number of keys after a refusal, which must outlast the source's next writes. */
   private static final long EMPTIED = -1;
+
+  /** The recorded time may lag by so many ms, so that not every cut needs a sync. */
+  private static final long TIME_LAG_MAX = 1_000;
 
   private static final Logger log = LoggerFactory.getLogger(SourceRecord.class);
 
@@ -36,6 +40,12 @@ public final class SourceRecord implements Follower.CutCheck {
   private long served;
   private long stored = EMPTIED;
   private boolean hasWarned;
+
+  /** The time of the cut that was recorded last, in Unix ms. */
+  private long storedTime;
+
+  /** Only the first cut is compared with the record, because a clock may be set back later. */
+  private boolean hasServed;
 
   /**
    * Reads the record of an earlier mirror in this directory, if there is one.
@@ -53,7 +63,7 @@ public final class SourceRecord implements Follower.CutCheck {
     }
     String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).strip();
     String[] words = text.split(" ", -1);
-    if (!text.matches("[0-9a-f]{16} -?[0-9]{1,16}")) {
+    if (!text.matches("[0-9a-f]{16} -?[0-9]{1,16} [0-9]{1,16}")) {
       throw new IOException(file + " is damaged; check the archive's URL, and delete the file");
     } else if (!isNamed && !words[0].equals(timeline)) {
       throw ArchiveException.refused(
@@ -61,29 +71,38 @@ public final class SourceRecord implements Follower.CutCheck {
               .formatted(words[0], timeline, timeline));
     }
     served = Long.parseLong(words[1]);
+    storedTime = words[0].equals(timeline) ? Long.parseLong(words[2]) : 0;
   }
 
   @Override
-  public void beforeCut(long keys, boolean followsFlush) throws IOException {
+  public void beforeCut(long time, long keys, boolean followsFlush) throws IOException {
+    if (!hasServed && time < storedTime) {
+      throw ArchiveException.refused(
+          "this mirror has served the writes up to %s, but the archive ends at %s, so it may be an outdated copy. The followers keep their keys; to take them back to that time, delete %s"
+              .formatted(Times.shown(storedTime), Times.shown(time), file));
+    }
     if (!allowsEmpty && (served == EMPTIED || (followsFlush && Origin.isEmptied(served, keys)))) {
-      store(EMPTIED);
+      store(EMPTIED, storedTime);
       throw ArchiveException.refused(
           "the cluster has lost all or nearly all of its keys at once. The followers keep theirs,"
               + " which may be the last copy; to empty them too, add --allow-empty");
     }
     served = keys;
-    if (keys > 2 * stored || 2 * keys < stored) {
-      store(keys);
+    hasServed = true;
+    if (keys > 2 * stored || 2 * keys < stored || Math.abs(time - storedTime) >= TIME_LAG_MAX) {
+      store(keys, time);
     }
   }
 
   /** A full disk must not stop the mirror, so a failed write is repeated at the next cut. */
-  private void store(long keys) {
+  private void store(long keys, long time) {
     Path next = file.resolveSibling(NAME + ".new");
     try {
-      Files.writeString(next, timeline + " " + keys + "\n", CREATE, TRUNCATE_EXISTING, SYNC);
+      String text = timeline + " " + keys + " " + time + "\n";
+      Files.writeString(next, text, CREATE, TRUNCATE_EXISTING, SYNC);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
       stored = keys;
+      storedTime = time;
     } catch (IOException failed) {
       if (!hasWarned) {
         log.warn("cannot record the mirror's source: {}", ErrorText.of(failed));

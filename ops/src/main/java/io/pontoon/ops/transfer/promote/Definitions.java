@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer.promote;
 
 import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.transfer.index.IndexInfo;
 import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferReport;
@@ -24,12 +25,13 @@ final class Definitions {
   private Definitions() {}
 
   /**
-   * The commands that remove the indexes and words of a standby that are not among the definitions.
-   * A mirror that has restarted does not know what the standby's dump had.
+   * The commands that remove the indexes, aliases and words of a standby that are not among the
+   * definitions. A mirror that has restarted does not know what the standby's dump had.
    */
   static List<List<byte[]>> removals(List<List<byte[]>> definitions, Pipeline to) {
     Map<String, List<String>> indexes = new HashMap<>();
     Map<String, Set<String>> dictionaries = new HashMap<>();
+    Set<String> aliases = new HashSet<>();
     for (List<byte[]> command : definitions) {
       List<String> words =
           command.stream()
@@ -39,6 +41,8 @@ final class Definitions {
       String name = Words.keyword(command.getFirst());
       if (name.equals("FT.CREATE")) {
         indexes.put(words.getFirst(), words);
+      } else if (name.equals("FT.ALIASUPDATE")) {
+        aliases.add(words.getFirst());
       } else if (name.equals("FT.DICTADD")) {
         dictionaries
             .computeIfAbsent(words.getFirst(), _ -> new HashSet<>())
@@ -48,9 +52,14 @@ final class Definitions {
     List<List<byte[]>> removals = new ArrayList<>();
     for (String name : listed(to, "FT._LIST")) {
       List<String> wanted = indexes.get(name);
-      if (wanted == null
-          || !IndexWriter.isSame(wanted, to.insist(command("FT.INFO", name), true))) {
+      Reply info = to.insist(command("FT.INFO", name), true);
+      if (wanted == null || !IndexWriter.isSame(wanted, info)) {
         removals.add(command("FT._DROPINDEXIFX", name));
+      } else {
+        new IndexInfo(info)
+            .aliases().stream()
+                .filter(alias -> !aliases.contains(alias))
+                .forEach(alias -> removals.add(command("FT._ALIASDELIFX", alias)));
       }
     }
     dictionaries.forEach(

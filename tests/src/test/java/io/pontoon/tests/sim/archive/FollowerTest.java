@@ -53,6 +53,7 @@ import io.pontoon.tests.together.StringsOfDump;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -516,8 +517,20 @@ final class FollowerTest {
     startChecked(directory, 1 << 30, 0, false);
     String other = "1".repeat(16);
     assertHas("add --timeline " + other, () -> new SourceRecord(directory, other, false, false));
-    new SourceRecord(directory, other, true, false).beforeCut(2, true);
-    new SourceRecord(directory, other, false, false).beforeCut(2, true);
+    new SourceRecord(directory, other, true, false).beforeCut(1, 2, true);
+    new SourceRecord(directory, other, false, false).beforeCut(1, 2, true);
+  }
+
+  @Test
+  void anArchiveThatEndsBeforeTheServedCutIsRefused(@TempDir Path directory) throws IOException {
+    startChecked(directory, 1 << 30, 0, false);
+    startChecked(directory, 1 << 30, 0, false);
+    long later = mirror.status().origin().cutTime() + 60_000;
+    new SourceRecord(directory, archive.timeline.id(), false, false).beforeCut(later, 2, false);
+    assertHas("outdated copy", () -> startChecked(directory, 1 << 30, 0, false));
+    assertEquals(":1", follower.execute(Words.of("EXISTS", one)));
+    Files.delete(directory.resolve("mirror-source"));
+    startChecked(directory, 1 << 30, 0, false);
   }
 
   @Test

@@ -72,6 +72,7 @@ final class ConnectDuringOutageTest extends Scenario {
           "raft",
           "rebalance",
           "script",
+          "standby|room",
           "stats",
           "unsubscribe",
           "upgrade");
@@ -159,6 +160,7 @@ final class ConnectDuringOutageTest extends Scenario {
           && !row.isInternal()
           && row.accepts(isSubcommand ? 1 : 0)
           && !NOT_SENT.contains(row.name())
+          && !NEED_THE_CLUSTER.contains(row.name())
           && !NEED_THE_CLUSTER.contains(row.name().split("\\|", 2)[0])) {
         lines.add(row.name().replace('|', ' ').toUpperCase(Locale.ROOT));
       }

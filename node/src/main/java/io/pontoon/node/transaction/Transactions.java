@@ -180,6 +180,7 @@ public final class Transactions {
   private @Nullable Id copier;
 
   private long copiedAt;
+  private long copyRounds;
 
   private int bytes;
   private long allowed = Long.MAX_VALUE;
@@ -273,6 +274,12 @@ public final class Transactions {
   public void copies(Id id, long now) {
     copier = id;
     copiedAt = now;
+    copyRounds++;
+  }
+
+  /** How many rounds of copies this replica has applied since it was loaded. */
+  public long copyRounds() {
+    return copyRounds;
   }
 
   /** Whether a holder's copy is making progress. It may differ between replicas. */

@@ -550,8 +550,11 @@ public final class SearchCall {
     return hasTimeout() ? timeoutNanos : context.loop.clusterClient().deadline();
   }
 
+  /** A copy between groups extends the time, unless the client wants to fail at its TIMEOUT. */
   boolean isOverdue() {
-    return context.loop.now() - began > timeLimit();
+    long end = began + timeLimit();
+    boolean failsAtTimeout = hasTimeout() && warnAfterNanos == 0;
+    return now() > (failsAtTimeout ? end : context.loop.clusterClient().copies().extend(end));
   }
 
   boolean isConfirmed() {

@@ -251,7 +251,7 @@ final class SlotQuery {
         call.restartDeadline();
       }
     }
-    if (!call.isOverdue() && now - advancedAt < cluster.deadline()) {
+    if (!call.isOverdue() && now < cluster.copies().extend(advancedAt + cluster.deadline())) {
       return null;
     }
     if (call.lateGroup() != 0) {
@@ -397,7 +397,12 @@ final class SlotQuery {
       switch (reply.status()) {
         case RESULT -> takePiece(reply);
         case WORKING -> proceed(true);
-        case WAITING -> proceed(false);
+        case WAITING -> {
+          if (reply.copying()) {
+            cluster.copies().note(context.loop.now());
+          }
+          proceed(false);
+        }
         case BACKFILLING -> {
           backfillSince = awaitedBackfill ? backfillSince : context.loop.now();
           awaitedBackfill = true;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * @param piece the bytes of the result from the requested offset on
  * @param applied with a result: a varint for each of the {@link QueryGroups}, which is its applied
  *     index plus one, or 0 if the result leaves the group out
+ * @param copying with {@link Status#WAITING}: whether a copy between groups has made progress in a
+ *     group of the query since its last step
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
@@ -22,7 +24,8 @@ public record StepReply(
     long stamp,
     int length,
     byte[] piece,
-    byte[] applied) {
+    byte[] applied,
+    boolean copying) {
   /** New constants go to the end. */
   public enum Status {
     RESULT,
@@ -57,10 +60,14 @@ public record StepReply(
   private static final byte[] NONE = {};
 
   public static StepReply of(Status status) {
-    return new StepReply(status, false, NONE, 0, 0, NONE, NONE);
+    return new StepReply(status, false, NONE, 0, 0, NONE, NONE, false);
+  }
+
+  public static StepReply waiting(boolean copying) {
+    return new StepReply(Status.WAITING, false, NONE, 0, 0, NONE, NONE, copying);
   }
 
   public StepReply withOutdated(boolean is) {
-    return new StepReply(status, is, refused, stamp, length, piece, applied);
+    return new StepReply(status, is, refused, stamp, length, piece, applied, copying);
   }
 }

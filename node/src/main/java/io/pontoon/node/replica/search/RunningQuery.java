@@ -67,6 +67,9 @@ final class RunningQuery {
   private long usedAt;
   private boolean isDelivered;
 
+  /** The groups' rounds of copies when the query last waited; -1 until it has waited. */
+  private long copyRounds = -1;
+
   /** {@code isComplete} is true if the index had all documents when the task began. */
   private record Evaluation(
       LiveIndex index, QueryTask task, List<QueryDocuments> documents, boolean isComplete) {}
@@ -136,7 +139,8 @@ final class RunningQuery {
       List<QueriedGroup> serving = findSlots(step);
       if (serving.isEmpty()) {
         isDelivered = true;
-        return new StepReply(Status.RESULT, false, refused.toByteArray(), 0, -1, NONE, applied());
+        return new StepReply(
+            Status.RESULT, false, refused.toByteArray(), 0, -1, NONE, applied(), false);
       }
       obstacle = prepare(serving, step, context);
       if (obstacle == null && step.kind() == QueryKind.KEYS && lacksBatch(serving)) {
@@ -154,9 +158,21 @@ final class RunningQuery {
         groups.forEach(group -> group.proved.reads().end());
       }
     }
+    if (obstacle == Status.WAITING) {
+      return StepReply.waiting(hasCopyProgressed());
+    }
     return obstacle != null
         ? StepReply.of(obstacle)
         : piece(Objects.requireNonNull(result), step.offset());
+  }
+
+  /** Compares rounds instead of times, since the log time of a replica that is cut off stops. */
+  private boolean hasCopyProgressed() {
+    long before = copyRounds;
+    copyRounds = 0;
+    groups.forEach(
+        group -> copyRounds += group.proved.indexes().state().transactions().copyRounds());
+    return before >= 0 && copyRounds > before;
   }
 
   /**
@@ -341,6 +357,7 @@ final class RunningQuery {
         stamp,
         whole.length,
         Arrays.copyOfRange(whole, offset, end),
-        applied());
+        applied(),
+        false);
   }
 }

@@ -96,6 +96,37 @@ final class SlowCopiesTest extends Scenario {
     assertTrue(popped.get().startsWith("-WRONGTYPE"), popped.get());
   }
 
+  /** The script has changed a document in place, and a label query waits for every lock. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void queriesWaitAsLongAsTheCopyGoesOn(boolean inOneGroup) {
+    begin();
+    target = inOneGroup ? "{" + source + "}t" : target;
+    counter = inOneGroup ? "{" + source + "}c" : counter;
+    String append = "EVAL return(redis.call('APPEND',KEYS[1],('x'):rep(" + LENGTH / 4 + "))) 1 <s>";
+    check(keyed(append + "; " + append), ":" + LENGTH / 2);
+    check(keyed("FT.CREATE i SCHEMA f TAG; TS.CREATE <o> LABELS a b; HSET <c> f old"), ":1");
+    check("FT.SEARCH i @f:{old} LIMIT 0 0", "[:1]");
+    pass(SECOND);
+    long began = world.time();
+    String script = SCRIPT.replace("'INCR',KEYS[3]", "'HSET',KEYS[3],'f','new'");
+    Supplier<String> copied = ask(router(1), keyed(script), "+OK");
+    crawl(3 * DEADLINE);
+    for (int at : List.of(1, 2)) {
+      ask(router(at), "FT.SEARCH i @f:{new} LIMIT 0 0", "[:1]");
+      ask(router(at), "FT.SEARCH i @f:{old} LIMIT 0 0 TIMEOUT 10", "[:0]");
+      ask(router(at), "FT.AGGREGATE i * GROUPBY 1 @f", "[:1, [$f, $new]]");
+      ask(router(at), "FT.TAGVALS i f", "[$new]");
+    }
+    crawl(2 * DEADLINE); // Until now, no other command has told the second router of the copy.
+    ask(router(2), "TS.QUERYINDEX a=b", "[$" + other + "]");
+    for (int i = 0; i < 100 && copied.get() == null; i++) {
+      crawl(DEADLINE);
+    }
+    assertEquals(inOneGroup, world.time() - began < 8 * DEADLINE);
+    judge();
+  }
+
   /** With its zeros the string would need 80 pieces, and so 16 simulated seconds. */
   @ParameterizedTest
   @ValueSource(strings = {"RENAME", "RENAMENX"})

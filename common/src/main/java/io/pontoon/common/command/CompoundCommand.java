@@ -475,8 +475,9 @@ public final class CompoundCommand {
       return;
     }
     if (endsPart(spec) || spec == outcomeOfPart) {
-      sound = sound && args.length(0) == 2 * Long.BYTES && args.length(1) == Long.BYTES;
-      requireSound(sound, spec);
+      sound = sound && args.length(0) == 2 * Long.BYTES;
+      int numbers = sound && endsPart(spec) ? Math.max(1, args.length(1) / Long.BYTES) : 1;
+      requireSound(sound && args.length(1) == numbers * Long.BYTES, spec);
       return;
     }
     for (int i = 0; i < args.count() && (i == 0 || !spec.hasKeys()); i++) {

@@ -297,6 +297,9 @@ public final class ClusterVersion {
   /** From here on a router may ask the controller to pin the slots of a script. */
   public static final int GATHERED_SCRIPTS = 11;
 
+  /** From here on the end of a transaction may list older ones that are not settled yet. */
+  public static final int SETTLED_GAPS = 11;
+
   /** From here on the settings may hold the cluster's role as a standby. */
   public static final int STANDBY = 11;
 

@@ -564,9 +564,14 @@ public final class Transactions {
 
   /** All groups know what became of this loop's transactions with a smaller number. */
   public void settled(long loop, long below) {
+    settled(loop, Long.MIN_VALUE, below);
+  }
+
+  /** As {@link #settled(long, long)}, for the numbers from {@code from} on. */
+  public void settled(long loop, long from, long below) {
     if (!outcomes.isEmpty()) {
       outcomes
-          .subMap(new Id(loop, Long.MIN_VALUE), new Id(loop, below))
+          .subMap(new Id(loop, from), new Id(loop, below))
           .values()
           .removeIf(outcome -> outcome.settles() && !outcome.asked());
     }

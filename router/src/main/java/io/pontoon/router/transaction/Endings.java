@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.HeldReplies;
@@ -12,6 +13,7 @@ import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -27,6 +29,14 @@ public final class Endings {
 
   /** See {@link #holdCommits}. Clients of other routers may wait so long for the keys. */
   private static final long HELD_NANOS = 5_000_000;
+
+  /** An unsettled attempt is a straggler once so many later ones have begun. */
+  private static final int STRAGGLER_LAG = 256;
+
+  private static final int STRAGGLERS_MAX = 128;
+
+  /** One ending in so many lists the stragglers. It is a prime, so that all groups get some. */
+  private static final int LISTING_PERIOD = 17;
 
   /** Gets the replies of parts that are carried out only when they are committed. */
   interface Listener {
@@ -177,11 +187,26 @@ public final class Endings {
 
   /** The arguments of rows that end a part. */
   public Args name(long number) {
-    ByteBuffer id = ByteBuffer.allocate(3 * Long.BYTES).putLong(self).putLong(number);
-    args.reset(id.putLong(unsettled.first()).array());
+    int listed = 1 + (number % LISTING_PERIOD == 0 ? stragglers() : 0);
+    ByteBuffer id = ByteBuffer.allocate((2 + listed) * Long.BYTES).putLong(self).putLong(number);
+    Iterator<Long> oldest = unsettled.iterator();
+    while (id.hasRemaining()) {
+      id.putLong(oldest.hasNext() ? oldest.next() : numbers + 1);
+    }
+    args.reset(id.array());
     args.add(0, 2 * Long.BYTES);
-    args.add(2 * Long.BYTES, Long.BYTES);
+    args.add(2 * Long.BYTES, listed * Long.BYTES);
     return args;
+  }
+
+  /**
+   * How many of the oldest unsettled attempts to list. Groups would otherwise remember all that end
+   * during one long transaction, until they have no room for more.
+   */
+  private int stragglers() {
+    return context.routes().map().version() < ClusterVersion.SETTLED_GAPS
+        ? 0
+        : (int) unsettled.headSet(numbers - STRAGGLER_LAG).stream().limit(STRAGGLERS_MAX).count();
   }
 
   /** Tells the groups how a transaction has ended, until all have heard it. */

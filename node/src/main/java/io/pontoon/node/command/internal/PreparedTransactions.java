@@ -342,8 +342,18 @@ public final class PreparedTransactions {
     return new Id(id.getLong(), id.getLong());
   }
 
-  private static long settled(Args args) {
-    return ByteBuffer.wrap(args.array()).getLong(args.offset(1));
+  /** Argument 1 lists the loop's oldest unsettled numbers; those before and between are settled. */
+  private static void forgetSettled(Execution x, Id id) {
+    ByteBuffer listed = ByteBuffer.wrap(x.args.array());
+    long unsettled = listed.getLong(x.args.offset(1));
+    x.transactions.settled(id.loop(), unsettled);
+    for (int i = 1; i < x.args.length(1) / Long.BYTES; i++) {
+      long next = listed.getLong(x.args.offset(1) + i * Long.BYTES);
+      if (unsettled < next) {
+        x.transactions.settled(id.loop(), unsettled + 1, next);
+      }
+      unsettled = next;
+    }
   }
 
   /**
@@ -353,7 +363,7 @@ public final class PreparedTransactions {
   private void commit(Execution x) {
     Id id = id(x.args);
     int begin = x.reply.length();
-    x.transactions.settled(id.loop(), settled(x.args));
+    forgetSettled(x, id);
     Part part = x.transactions.part(id);
     if (part != null) {
       byte[] order = x.args.count() > 2 ? x.args.bytes(2) : null;
@@ -479,7 +489,7 @@ public final class PreparedTransactions {
 
   private static void abort(Execution x) {
     Id id = id(x.args);
-    x.transactions.settled(id.loop(), settled(x.args));
+    forgetSettled(x, id);
     giveUp(x, id, true);
     x.reply.ok();
   }
@@ -487,7 +497,7 @@ public final class PreparedTransactions {
   /** As {@link #abort}, for one who must know whether the part has held its keys until now. */
   private static void release(Execution x) {
     Id id = id(x.args);
-    x.transactions.settled(id.loop(), settled(x.args));
+    forgetSettled(x, id);
     int held = x.transactions.part(id) == null ? 0 : 1;
     giveUp(x, id, true);
     x.reply.integer(held);
@@ -496,7 +506,7 @@ public final class PreparedTransactions {
   /** The leaders of the groups find out how a part ends that is granted and stays so. */
   private static void resolve(Execution x) {
     Id id = id(x.args);
-    x.transactions.settled(id.loop(), settled(x.args));
+    forgetSettled(x, id);
     if (x.transactions.state(id) == null) {
       giveUp(x, id, false);
     }

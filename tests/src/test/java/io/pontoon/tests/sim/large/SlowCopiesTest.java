@@ -1,15 +1,18 @@
 package io.pontoon.tests.sim.large;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.sim.Scenario;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -124,6 +127,27 @@ final class SlowCopiesTest extends Scenario {
       crawl(DEADLINE);
     }
     assertEquals(inOneGroup, world.time() - began < 8 * DEADLINE);
+    judge();
+  }
+
+  /** A group refuses transactions once it remembers 100,000 outcomes, of 200 bytes each. */
+  @Test
+  void groupsForgetTheTransactionsThatEndDuringACopy() {
+    begin();
+    String append = "EVAL return(redis.call('APPEND',KEYS[1],('x'):rep(" + LENGTH / 2 + "))) 1 <s>";
+    check(keyed(append), ":" + LENGTH / 2);
+    Supplier<String> copied = ask(router(1), keyed("RENAME <s> <t>"), "+OK");
+    crawl(DEADLINE);
+    for (int i = 0; i < 2_000; i++) {
+      ask(router(1), "MSET " + key(1) + " 1 " + key(4) + " 1", "+OK");
+      crawl(i % 200 == 199 ? DEADLINE / 5 : 0);
+    }
+    crawl(DEADLINE);
+    assertNull(copied.get());
+    for (var replica : world.watch().replicasOf(1)) {
+      int outcomes = ((KeyspaceStateMachine) replica.machine()).transactions().bytes() / 200;
+      assertTrue(outcomes < 600, outcomes + " outcomes");
+    }
     judge();
   }
 

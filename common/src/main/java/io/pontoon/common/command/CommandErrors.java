@@ -14,6 +14,14 @@ public final class CommandErrors {
   public static final String OUT_OF_MEMORY =
       "OOM command not allowed when used memory > 'maxmemory'.";
 
+  /** For a transaction's part, while its group has no room for another one. */
+  public static final String TOO_MANY_PARTS =
+      "BUSY too many transactions are under way in this group; not executed";
+
+  /** For a command or part that must wait for a lock, while its group has no room for that. */
+  public static final String TOO_MANY_WAITERS =
+      "BUSY too many commands wait for transactions in this group; not executed";
+
   private static final int SHOWN_MAX = 128;
 
   /** The first words of errors that say nothing of the command, only of this moment. */

@@ -77,6 +77,9 @@ final class QueryCommands {
     private final boolean skipsStatistics;
     private SearchRounds rounds;
 
+    /** Whether the groups load the rows as they rank them. Only older nodes then lose any. */
+    private boolean isRepeated;
+
     Search(
         SearchCall call,
         KnownIndex index,
@@ -101,11 +104,15 @@ final class QueryCommands {
       byte[] round = rounds.next();
       if (round != null) {
         call.scatter(index, QueryKind.SEARCH, request.words(), round, this::accept);
-      } else if (rounds.isShort() && call.isOverdue()) {
+      } else if (rounds.isShort() && isRepeated && call.isOverdue()) {
         call.fail(
             "BUSY other clients kept changing the page's documents until the deadline; not"
                 + " executed");
       } else if (rounds.isShort()) {
+        if (!isRepeated && !call.hasTimeout()) {
+          call.restartDeadline(); // One group would have loaded its first rows at once.
+        }
+        isRepeated = true;
         rounds = new SearchRounds(request, skipsStatistics, call.bytesMax());
         rounds.loadAtOnce();
         nextRound();

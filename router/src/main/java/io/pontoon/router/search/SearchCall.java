@@ -516,7 +516,7 @@ public final class SearchCall {
     began = context.loop.now();
   }
 
-  /** Restarts the deadline, because time spent waiting for a backfill does not count. */
+  /** Restarts the deadline, because the time so far was not spent on the query's own result. */
   void restartDeadline() {
     began = context.loop.now();
   }

@@ -192,6 +192,8 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
       case Veto.Refused(Refusal why) -> refused(group, why);
       case Veto.WatchesFailed(List<Long> watches) -> changed(group, watches);
       case Veto.Stale(int index) -> stale(group, index);
+      case Veto.Rejected(Failure failure) when failure.isCrowded() ->
+          giveUp(() -> batch.backOff(failure));
       case Veto.Rejected(Failure failure) -> failed(failure);
       case Veto.Failed(Failure failure) -> failed(failure);
       case Veto.QueueFull _ -> fail(Failure.busy(group));

@@ -35,6 +35,9 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   /** How often parts are sent again between two staged pieces. */
   private static final int REPEATS_MAX = 20;
 
+  /** After so many attempts with failed watches, a batch no longer keeps the queue waiting. */
+  private static final int FAILED_WATCHES_MAX = 3;
+
   /** A fetched value that is stored again is also copied into a part, and that into a batch. */
   private static final int STORED_COPIES = LargeLimits.COPIES + 2;
 
@@ -207,7 +210,8 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
       first.remember(parts);
       ask(Stage.TRANSFER);
     } else {
-      retry(0, Failure.of("BUSY the keys that the command needs keep changing; not executed"));
+      batch.refundAttempt(); // After a few such attempts, the next one locks all keys.
+      retry(0, CommandBatch.TIMED_OUT);
     }
   }
 
@@ -360,7 +364,11 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
           batch
               .remove(each -> failed.contains(each.watch()))
               .forEach(each -> each.conditionFailed());
-          batch.retry(0, late("BUSY watches of other clients kept failing in", group));
+          if (++history.failedWatches > FAILED_WATCHES_MAX) {
+            batch.release();
+          }
+          batch.refundAttempt(); // Each such attempt removes a member.
+          batch.retry(0, CommandBatch.TIMED_OUT);
         });
   }
 

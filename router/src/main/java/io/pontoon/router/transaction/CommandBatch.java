@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CommandBatch implements Runnable {
-  private static final Failure TIMED_OUT =
+  static final Failure TIMED_OUT =
       Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
 
   private final Endings endings;
@@ -21,6 +21,9 @@ final class CommandBatch implements Runnable {
    * time.
    */
   boolean contended;
+
+  /** The number of attempts that have ended because the watches of some members had failed. */
+  int failedWatches;
 
   private CommandBatch(Endings endings, TransactionBatch<ClientTransaction> batch) {
     this.endings = endings;

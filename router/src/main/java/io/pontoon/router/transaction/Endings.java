@@ -63,6 +63,7 @@ public final class Endings {
   private final long self;
   private final Args args = new Args();
   private long numbers;
+  private long committed;
 
   /** Those of which not all groups are known to have heard the end. */
   private final TreeSet<Long> unsettled = new TreeSet<>();
@@ -88,6 +89,11 @@ public final class Endings {
   /** By this the groups know the loop. */
   public long self() {
     return self;
+  }
+
+  /** How many transactions with parts the loop has committed. */
+  long committed() {
+    return committed;
   }
 
   /** Begins an attempt, which must be ended here; returns its number. */
@@ -120,6 +126,7 @@ public final class Endings {
 
   /** All groups have granted their parts, and the replies are yet to come. */
   void commit(long number, List<Integer> groups, EventOrder order, Listener listener) {
+    committed++;
     Ending ending = new Ending(commit, number, groups, listener);
     ending.order = order == null ? null : order.encode();
     ending.send();
@@ -133,6 +140,7 @@ public final class Endings {
    * @param order null while they are off
    */
   void commitSoon(long number, List<Integer> groups, EventOrder order, Runnable answer) {
+    committed++;
     if (order == null) {
       answer.run();
       commitSoon(number, groups);

@@ -15,10 +15,23 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class TransactionBatch<T extends QueuedTransaction<T>> {
+  /** The pause of {@link #backOff} doubles so many times, to about 200 ms. */
+  private static final int DOUBLINGS_MAX = 6;
+
+  /** After so many pauses, other commits no longer restart the deadline. */
+  private static final int PATIENT_BACK_OFFS = 256;
+
   final MigrationPauses.Aborts aborts = new MigrationPauses.Aborts();
   private final RetryDriver<T> driver;
   private final Runnable attempt;
   private List<T> members;
+  private int backOffs;
+
+  /** {@link Endings#committed} at the last {@link #backOff}. */
+  private long committedBefore = -1;
+
+  /** When the last attempt began, in monotonic nanoseconds. */
+  private long begunAt;
 
   /**
    * The batch's claim on its keys in the {@link TransactionQueue}; null if the batch has bypassed
@@ -54,6 +67,7 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
   /** Begins an attempt, whatever the deadlines. */
   void begin() {
     driver.endings.sendCommits(); // releases the keys of transactions that were already answered
+    begunAt = driver.loop.now();
     attempt.run();
   }
 
@@ -86,6 +100,37 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
   /** Attempts again after a pause. Members whose deadline has passed by then get {@code late}. */
   public void retry(long nanos, Failure late) {
     driver.loop.later(nanos, () -> beginInTime(late));
+  }
+
+  /**
+   * Attempts again after a random pause that grows, so that a full group can drain. The batch gets
+   * the group's {@code refusal} only if the loop has committed nothing for a whole deadline, or
+   * after very many attempts.
+   */
+  void backOff(Failure refusal) {
+    long committed = driver.endings.committed();
+    if (committed != committedBefore && backOffs < PATIENT_BACK_OFFS) {
+      committedBefore = committed;
+      restartDeadline();
+    }
+    if (first().isLate(driver.loop)) {
+      fail(refusal);
+      return;
+    }
+    // A slow refusal shows that the link is loaded too, which an early attempt would make worse.
+    long took = driver.loop.now() - begunAt;
+    long least = Math.max(took, PrepareRound.PAUSE_NANOS << Math.min(backOffs++, DOUBLINGS_MAX));
+    long jitter = Math.floorMod(driver.endings.context().randomness.nextLong(), least);
+    driver.loop.later(least + jitter, this::begin);
+  }
+
+  /**
+   * Extends the deadlines by the time of the last attempt, which has brought the batch closer to
+   * its end. The caller must bound the number of such attempts.
+   */
+  public void refundAttempt() {
+    long took = driver.loop.now() - begunAt;
+    members.forEach(each -> each.extendDeadline(took));
   }
 
   /** Removes and returns some members. The batch keeps its claim on their keys. */

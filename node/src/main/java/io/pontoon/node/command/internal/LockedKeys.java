@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -30,9 +31,6 @@ import java.util.List;
  * <p>Immutable, so one instance serves all lanes.
  */
 public final class LockedKeys {
-  private static final String TOO_MANY =
-      "BUSY too many commands wait for transactions in this group; not executed";
-
   private final CompoundCommand compound;
 
   public LockedKeys(CommandTable table) {
@@ -121,7 +119,7 @@ public final class LockedKeys {
     boolean revised =
         spec == compound.block() && x.args.length(0) >= CompoundCommand.BLOCK_ID_REVISED;
     if (!x.blocked.add(id, loop, List.of(), encoded, 0, revised)) {
-      x.reply.error(TOO_MANY);
+      x.reply.error(CommandErrors.TOO_MANY_WAITERS);
       return;
     }
     if (readsGroup(spec)) {

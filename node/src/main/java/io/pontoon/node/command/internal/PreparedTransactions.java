@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -39,9 +40,6 @@ public final class PreparedTransactions {
    * commits after an upgrade must not execute a command whose client got a syntax error.
    */
   private static final int TRIED_EXTENDED = CommandCodec.ROUGHLY;
-
-  private static final String TOO_MANY =
-      "BUSY too many transactions are under way in this group; not executed";
 
   private final CompoundCommand compound;
   private final TransactionCommands transactions;
@@ -94,7 +92,7 @@ public final class PreparedTransactions {
         || held != null && held.isGranted()) {
       x.reply.raw(Refusal.ENDED.reply());
     } else if (held == null && !x.transactions.hasRoom()) {
-      x.reply.error(TOO_MANY);
+      x.reply.error(CommandErrors.TOO_MANY_PARTS);
     } else if (held == null && refuseIfChanged(x, header)) {
       return;
     } else if (compound.isInPlace(x.spec(), x.args)) {

@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster.reply;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.ReplyScan;
@@ -127,6 +128,11 @@ public record Failure(Kind kind, String text) {
   /** Whether the error code is BUSY. */
   public boolean isBusy() {
     return kind == Kind.BUSY || isOutOfRoom();
+  }
+
+  /** Whether a group will have room for the request when some of its transactions have ended. */
+  public boolean isCrowded() {
+    return text.equals(CommandErrors.TOO_MANY_PARTS) || text.equals(CommandErrors.TOO_MANY_WAITERS);
   }
 
   public boolean isOutOfRoom() {

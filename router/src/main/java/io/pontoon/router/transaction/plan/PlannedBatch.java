@@ -28,6 +28,9 @@ public final class PlannedBatch {
   /** So many long attempts at most do not count against the deadline. */
   private static final int LONG_ATTEMPTS_MAX = 8;
 
+  /** Nor do so many attempts from which the next one has learned what to lock or to try. */
+  private static final int LEARNING_ATTEMPTS_MAX = 2 * CONFLICTS_MAX;
+
   /** Once so many calls have had large values, all calls stage theirs, which ends the restarts. */
   private static final int LARGE_CALLS_MAX = 2;
 
@@ -52,6 +55,10 @@ public final class PlannedBatch {
   private boolean hasGuessed;
   private int conflicts;
   private int longAttempts;
+  private int learningAttempts;
+
+  /** Whether the time of the current attempt has been added to the deadline. */
+  private boolean isRefunded;
 
   /** Ids of rows whose commands were assumed to succeed and did not. */
   private final BitSet failing = new BitSet();
@@ -85,6 +92,7 @@ public final class PlannedBatch {
   }
 
   private void attempt() {
+    isRefunded = false;
     new PlannedAttempt(coordinator, batch, this).begin();
   }
 
@@ -107,13 +115,22 @@ public final class PlannedBatch {
    */
   void conflict(Set<ByteBuffer> keys, long pauseNanos) {
     if (batch.isQueued() && !locksAll && batch.members().size() == 1 && batch.first().learn(keys)) {
+      learned();
       batch.requeue();
       return;
     }
-    if (locks.addAll(keys) && ++conflicts > CONFLICTS_MAX) {
-      locksAll = true;
+    if (locks.addAll(keys)) {
+      learned();
+      locksAll |= ++conflicts > CONFLICTS_MAX;
     }
     batch.retry(pauseNanos, CONFLICTS);
+  }
+
+  /** Keeps the deadline from passing before an attempt has all the locks that it needs. */
+  private void learned() {
+    if (!isRefunded && ++learningAttempts <= LEARNING_ATTEMPTS_MAX) {
+      batch.refundAttempt();
+    }
   }
 
   /**
@@ -154,6 +171,7 @@ public final class PlannedBatch {
 
   /** A long attempt is given up that has made progress for so many nanoseconds. */
   void worked(long nanos) {
+    isRefunded = true;
     if (++longAttempts <= LONG_ATTEMPTS_MAX) {
       batch.members().forEach(each -> each.extendDeadline(Math.max(0, nanos)));
     }
@@ -189,7 +207,7 @@ public final class PlannedBatch {
   /** A procedure has called a command that concerns all keys. */
   void lockAll() {
     locksAll = true;
-    batch.retry(0, CONFLICTS);
+    beginAgain();
   }
 
   /**
@@ -204,6 +222,7 @@ public final class PlannedBatch {
   }
 
   void beginAgain() {
+    learned();
     batch.retry(0, CONFLICTS);
   }
 
@@ -220,6 +239,6 @@ public final class PlannedBatch {
   /** From now on commands of this row are tried even if nobody uses their reply. */
   void distrust(CommandSpec spec) {
     failing.set(spec.id());
-    batch.retry(0, CONFLICTS);
+    beginAgain();
   }
 }

@@ -76,6 +76,11 @@ public final class RouterCore {
     this(config, ports, port, 0, _ -> {});
   }
 
+  /** A router that serves all keys from within the process of node {@code host}. */
+  public RouterCore(RouterConfig config, RouterPorts ports, IntSupplier port, int host) {
+    this(config, ports, port, 0, host, _ -> {});
+  }
+
   /**
    * {@code node}: not 0 for a node's own client port, which serves the keys of the groups that this
    * node leads, and tells clients of others where to go. {@code clusterId} is told the ID in each
@@ -83,6 +88,16 @@ public final class RouterCore {
    */
   public RouterCore(
       RouterConfig config, RouterPorts ports, IntSupplier port, int node, LongConsumer clusterId) {
+    this(config, ports, port, node, node, clusterId);
+  }
+
+  private RouterCore(
+      RouterConfig config,
+      RouterPorts ports,
+      IntSupplier port,
+      int node,
+      int host,
+      LongConsumer clusterId) {
     this.config = config;
     this.node = node;
     this.port = port;
@@ -112,7 +127,8 @@ public final class RouterCore {
             ports.clock(),
             metrics);
     clientGateway.silenceMax(config.get(RouterConfig.TIMEOUT));
-    Hello self = new Hello(Hello.Role.ROUTER, ports.randomness().nextLong(), config.clusterName());
+    Hello self =
+        new Hello(Hello.Role.ROUTER, ports.randomness().nextLong(), config.clusterName(), host);
     this.membership = new RouterMembership(config, ports, metrics, self.id());
     RouterFacts facts = facts(ports.clock(), ports.randomness());
     this.health = new HealthMonitor(facts, self.id(), membership::members);

@@ -222,6 +222,9 @@ public final class LinkMonitor {
     private long tickedAt = clock.monotonicNanos();
     private long settledAt;
 
+    /** Since when no loop of this process has stalled, so that all probes were answered. */
+    private long listeningSince = tickedAt;
+
     /** Whether the nodes should get the reports without waiting for the next probe. */
     private boolean hasNews;
 
@@ -242,6 +245,9 @@ public final class LinkMonitor {
         budget.calmFor(now - tickedAt);
       }
       tickedAt = now;
+      if (hasStalled || lags.stream().anyMatch(lag -> lag.isStalled(now))) {
+        listeningSince = now;
+      }
       follow(process.nodes(now), now);
       links.forEach(
           (node, link) -> {
@@ -300,10 +306,12 @@ public final class LinkMonitor {
       own = report(found, lag, process.isStranded(own, now), now);
       List<LinkReport> all = new ArrayList<>(received.all(now));
       all.add(own);
+      Set<ReceivedReports.Reporter> lost =
+          own.isOfRouter() ? Set.of() : received.lost((int) self.id(), listeningSince, now);
       published =
           new Published(
               own,
-              new LinkView(all),
+              new LinkView(all, lost),
               received.relayable(now),
               process.leaders(now),
               received.hasServedRouter());

@@ -1,5 +1,7 @@
 package io.pontoon.common.probe;
 
+import io.pontoon.common.probe.ReceivedReports.Reporter;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LinkReport;
 import io.pontoon.common.protocol.LinkReport.Link;
 import io.pontoon.common.protocol.LinkReport.State;
@@ -39,7 +41,14 @@ public final class LinkView {
 
   private final Set<Long> slowed = new HashSet<>();
 
+  private final Set<Reporter> lost;
+
   public LinkView(List<LinkReport> reports) {
+    this(reports, Set.of());
+  }
+
+  LinkView(List<LinkReport> reports, Set<Reporter> lost) {
+    this.lost = lost;
     // A muted router is heard all the same if no other router could be harmed.
     boolean mayMute = reports.stream().anyMatch(each -> each.isOfRouter() && !each.muted());
     for (LinkReport report : reports) {
@@ -86,6 +95,12 @@ public final class LinkView {
         }
       }
     }
+  }
+
+  /** Whether the router has fallen silent towards this node, or reports that it cannot use it. */
+  public boolean isLost(Hello router) {
+    Hello prober = router.prober();
+    return lost.contains(new Reporter(prober.role(), prober.id()));
   }
 
   /** Whether some link to the node has become slower than it was. */

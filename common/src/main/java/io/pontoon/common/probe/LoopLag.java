@@ -16,6 +16,7 @@ final class LoopLag {
   private final Scheduler loop;
   private final Clock clock;
   private volatile long average;
+  private volatile long due;
   private volatile boolean stopped;
 
   LoopLag(Scheduler loop, Clock clock) {
@@ -24,11 +25,11 @@ final class LoopLag {
   }
 
   void start() {
-    long due = clock.monotonicNanos() + PERIOD_NANOS;
-    loop.schedule(() -> measure(due), PERIOD_NANOS);
+    due = clock.monotonicNanos() + PERIOD_NANOS;
+    loop.schedule(this::measure, PERIOD_NANOS);
   }
 
-  private void measure(long due) {
+  private void measure() {
     long before = average;
     average = before + (Math.max(0, clock.monotonicNanos() - due) - before) / SMOOTHING;
     if (!stopped) {
@@ -39,6 +40,11 @@ final class LoopLag {
   /** The moving average. Any thread. */
   long nanos() {
     return average;
+  }
+
+  /** Whether the loop has missed a whole period and is still busy. Any thread. */
+  boolean isStalled(long now) {
+    return now - due > PERIOD_NANOS;
   }
 
   void stop() {

@@ -6,6 +6,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.net.PeerLink;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.LinkReport;
 import io.pontoon.common.protocol.LinkReport.State;
 import io.pontoon.common.protocol.Probe;
 import java.util.function.Function;
@@ -117,8 +118,17 @@ final class ProbedLink implements PeerHandler {
   }
 
   /** The more {@code links} a process has, the more rarely it probes each that is not suspected. */
+  private static long interval(int links) {
+    return Math.clamp(links * INTERVAL_NANOS_PER_LINK, INTERVAL_NANOS, INTERVAL_NANOS_MAX);
+  }
+
+  /** The time between the probes of the process that has made this report. */
+  static long interval(LinkReport report) {
+    return report.omittedMicros() > 0 ? INTERVAL_NANOS_MAX : interval(report.links().size());
+  }
+
   void tick(long now, int links) {
-    long interval = Math.clamp(links * INTERVAL_NANOS_PER_LINK, INTERVAL_NANOS, INTERVAL_NANOS_MAX);
+    long interval = interval(links);
     largeInterval = Math.max(LARGE_INTERVAL_NANOS, links * LARGE_INTERVAL_NANOS_PER_LINK);
     if (!isWaiting && now - sentAt >= (isSuspected ? INTERVAL_NANOS : interval)) {
       waitingSince = now;

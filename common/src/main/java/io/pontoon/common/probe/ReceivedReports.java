@@ -2,9 +2,10 @@ package io.pontoon.common.probe;
 
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LinkReport;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /** The newest report of each other process. Pure. */
@@ -18,15 +19,35 @@ final class ReceivedReports {
    */
   private static final long RELAY_NANOS = 500_000_000;
 
+  /** A process is silent if its probe is this late: enough for TCP to resend a packet twice. */
+  private static final long SILENT_NANOS = 900_000_000;
+
+  /**
+   * A process that returns from a silence had only stalled. Its silences are ignored for this long,
+   * because a transaction that causes such stalls would otherwise be aborted at every attempt.
+   */
+  private static final long TRUSTED_NANOS = 60_000_000_000L;
+
   private static final int REPORTS_MAX = 4_096;
   private static final long MILLI = 1_000_000;
 
-  private record Reporter(Hello.Role role, long id) {}
+  /** A node or a router. */
+  record Reporter(Hello.Role role, long id) implements Comparable<Reporter> {
+    @Override
+    public int compareTo(Reporter other) {
+      return role == other.role ? Long.compare(id, other.id) : role.compareTo(other.role);
+    }
+  }
 
   private record Received(LinkReport report, boolean isDirect, long madeAt) {}
 
-  private final TreeMap<Reporter, Received> reports =
-      new TreeMap<>(Comparator.comparing(Reporter::role).thenComparingLong(Reporter::id));
+  /** When each process has last returned from a silence. */
+  private final TreeMap<Reporter, Long> returnedAt = new TreeMap<>();
+
+  /** The processes that {@link #lost} has found silent, and when it has last done so. */
+  private final TreeMap<Reporter, Long> silentAt = new TreeMap<>();
+
+  private final TreeMap<Reporter, Received> reports = new TreeMap<>();
 
   /** Adds a report, and returns whether its faults differ from those that were known. */
   boolean add(LinkReport report, boolean isDirect, long now) {
@@ -37,6 +58,9 @@ final class ReceivedReports {
         ? reports.size() >= REPORTS_MAX
         : !isDirect && madeAt - known.madeAt <= (known.isDirect ? RELAY_NANOS : 0)) {
       return false;
+    }
+    if (isDirect && silentAt.remove(reporter) != null) {
+      returnedAt.put(reporter, now);
     }
     reports.put(reporter, new Received(report, isDirect, madeAt));
     return !unusable(report).equals(known == null ? List.of() : unusable(known.report));
@@ -52,6 +76,29 @@ final class ReceivedReports {
   List<LinkReport> all(long now) {
     reports.values().removeIf(each -> now - each.madeAt > VALID_NANOS);
     return reports.values().stream().map(Received::report).toList();
+  }
+
+  /**
+   * The processes that cannot use the node, by their own reports or because their probes have
+   * stopped. The node has been able to answer probes since {@code listeningSince}.
+   */
+  Set<Reporter> lost(int node, long listeningSince, long now) {
+    returnedAt.values().removeIf(at -> now - at > TRUSTED_NANOS);
+    silentAt.values().removeIf(at -> now - at > TRUSTED_NANOS);
+    Set<Reporter> lost = new TreeSet<>();
+    reports.forEach(
+        (reporter, each) -> {
+          long silence = Math.min(now - each.madeAt, now - listeningSince);
+          if (!each.report.to(node).state().isUsable()) {
+            lost.add(reporter);
+          } else if (each.isDirect
+              && silence > ProbedLink.interval(each.report) + SILENT_NANOS
+              && !returnedAt.containsKey(reporter)) {
+            silentAt.put(reporter, now);
+            lost.add(reporter);
+          }
+        });
+    return lost;
   }
 
   /** The faults that came from their reporters. Only those are relayed, so none can circulate. */

@@ -2,7 +2,8 @@
  * Measures the links from nodes and routers to nodes, so that leaders can move to where everyone
  * can use them. Each process runs one {@code LinkMonitor}. It probes the nodes, exchanges {@code
  * LinkReport}s with them, and publishes a {@code LinkView}. The view gives each node a {@code
- * Reach}, which is part of its fitness to lead. Nothing here affects safety.
+ * Reach}, which is part of its fitness to lead. It also names the routers whose transactions a node
+ * need not wait for. Nothing here affects safety.
  *
  * <h2>Design decisions</h2>
  *

@@ -7,7 +7,7 @@ package io.pontoon.common.protocol;
  * @param id a node's id; of a router any number that tells routers apart
  * @param cluster the cluster's name; a peer of another cluster is refused
  * @param store the id of a node's data directory, by which the others tell it from another one
- *     under its name; 0 of a router
+ *     under its name; of a router, the ID of the node in whose process it runs, or 0
  */
 public record Hello(Role role, long id, String cluster, long store) {
   /** What a peer is. The order is that of the wire. */
@@ -29,6 +29,11 @@ public record Hello(Role role, long id, String cluster, long store) {
   public Hello ofProbes() {
     Role probes = role.process() == Role.NODE ? Role.NODE_PROBES : Role.ROUTER_PROBES;
     return new Hello(probes, id, cluster, store);
+  }
+
+  /** The process that probes for this router: its node, if it runs in one, or else itself. */
+  public Hello prober() {
+    return store == 0 ? this : new Hello(Role.NODE, store, cluster);
   }
 
   public boolean isOfProbes() {

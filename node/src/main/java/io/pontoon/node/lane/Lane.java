@@ -3,6 +3,7 @@ package io.pontoon.node.lane;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerPauses;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
@@ -423,6 +424,11 @@ public final class Lane implements ReplicaHost {
     PeerPauses pauses = parts.heartbeat().pauses();
     return !pauses.isEmpty()
         && replica.info().replicas().stream().anyMatch(each -> pauses.isPaused(each.node(), now));
+  }
+
+  @Override
+  public boolean isRouterLost(Hello router) {
+    return parts.fitness().isRouterLost(router);
   }
 
   @Override

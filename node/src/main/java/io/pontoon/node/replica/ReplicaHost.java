@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.blocked.PopTokens;
 import io.pontoon.node.command.SizeLimits;
@@ -228,6 +229,11 @@ public interface ReplicaHost {
 
   /** Whether a node of the replica's group has announced such a pause. */
   default boolean awaitsPause(Replica replica) {
+    return false;
+  }
+
+  /** Whether probes show that the router cannot reach this node, though it may be connected. */
+  default boolean isRouterLost(Hello router) {
     return false;
   }
 

@@ -101,11 +101,19 @@ public final class TransactionResolver {
       long age = now - part.stamp();
       if (age > SLOW_MILLIS
           || transactions.isLeftToGroups(part)
-          || age > GONE_MILLIS && !machine().isHeard(part.id().loop(), now)) {
+          || age > GONE_MILLIS && !isHeard(part.id().loop(), now)) {
         resolve(part, map);
         giveUpWaiting(transactions, now);
       }
     }
+  }
+
+  /**
+   * A connection stays open for seconds after its router's machine has died, and a router whose
+   * link drops large packets keeps opening new ones. The probes show both sooner.
+   */
+  private boolean isHeard(long loop, long now) {
+    return machine().isHeard(loop, now, host::isRouterLost);
   }
 
   /** Parts of routers that are gone would get the keys one after the other, each for a while. */
@@ -115,7 +123,7 @@ public final class TransactionResolver {
     }
     gaveUpAt = replica.now();
     for (Id id : List.copyOf(transactions.waiting())) {
-      if (!machine().isHeard(id.loop(), now)) {
+      if (!isHeard(id.loop(), now)) {
         propose(id, TransactionEnd.NEVER);
       }
     }
@@ -128,7 +136,7 @@ public final class TransactionResolver {
    */
   private void settle(Transactions transactions, long now, ClusterMap map) {
     List<Transactions.Unsettled> old =
-        transactions.unsettled(now, SETTLED_MAX, loop -> !machine().isHeard(loop, now));
+        transactions.unsettled(now, SETTLED_MAX, loop -> !isHeard(loop, now));
     Set<Id> open = new TreeSet<>();
     old.forEach(each -> open.add(each.id()));
     asked.keySet().removeIf(id -> transactions.part(id) == null && !open.contains(id));

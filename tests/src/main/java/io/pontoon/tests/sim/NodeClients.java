@@ -50,7 +50,8 @@ final class NodeClients {
                     .routerConfig()
                     .with(RouterConfig.CLUSTER_NODES, node.world.names()),
                 ports,
-                () -> SimRouter.PORT)
+                () -> SimRouter.PORT,
+                node.id())
             .clientGateway();
   }
 

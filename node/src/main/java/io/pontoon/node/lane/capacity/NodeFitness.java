@@ -3,6 +3,7 @@ package io.pontoon.node.lane.capacity;
 import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.probe.LinkView;
 import io.pontoon.common.probe.Reach;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.tier.NodeTier;
 import java.util.Map;
@@ -104,6 +105,11 @@ public final class NodeFitness {
   /** Whether the links of a node could make it unfit in some group. */
   public boolean hasDoubtfulLinks(int node) {
     return links.get().isDoubtful(node);
+  }
+
+  /** See {@link LinkView#isLost}. */
+  public boolean isRouterLost(Hello router) {
+    return links.get().isLost(router);
   }
 
   /** Adds to a node's fitness how well the routers and a group's replicas can use that node. */

@@ -3,6 +3,7 @@ package io.pontoon.node.lane.wire;
 import io.netty.buffer.ByteBuf;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -133,6 +134,11 @@ public final class ReplyOutbox {
     @Override
     public boolean isOpen() {
       return channel.isOpen();
+    }
+
+    @Override
+    public Hello router() {
+      return channel.hello();
     }
 
     /** Refuses a batch for a group that is not here, or a joint round. */

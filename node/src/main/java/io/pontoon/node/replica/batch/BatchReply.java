@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.batch;
 
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import java.util.Arrays;
@@ -36,6 +37,11 @@ public record BatchReply(
     /** Whether the router can still be reached this way. */
     default boolean isOpen() {
       return true;
+    }
+
+    /** The router's greeting; null if there is no connection. */
+    default Hello router() {
+      return null;
     }
 
     /** The reply bytes that the router still takes unasked in this cycle. */

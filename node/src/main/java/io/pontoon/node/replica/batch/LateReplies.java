@@ -2,6 +2,7 @@ package io.pontoon.node.replica.batch;
 
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.BatchTimes;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.blocked.BlockedCommands.Command;
 import io.pontoon.node.blocked.BlockedCommands.RouterLoop;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The connections to the router loops whose clients wait at this group: by them late replies leave,
@@ -64,6 +66,15 @@ public final class LateReplies {
     return connection != null
         && connection.origin.sink().isOpen()
         && now - connection.heardAt <= SILENT_MILLIS;
+  }
+
+  /** Whether the loop {@link #isConnected is connected}, and its router is not lost. */
+  public boolean isReachable(long loop, long now, Predicate<Hello> isLost) {
+    if (!isConnected(loop, now)) {
+      return false;
+    }
+    Hello router = connections.get(loop).origin.sink().router();
+    return router == null || !isLost.test(router);
   }
 
   /** Whether the group keeps something for a router loop that is gone: it must not rest then. */

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.CallRecorder;
@@ -345,9 +346,12 @@ public final class KeyspaceStateMachine implements StateMachine {
     return transactions;
   }
 
-  /** Whether a router loop that has spoken of transactions is connected to this replica. */
-  public boolean isHeard(long loop, long now) {
-    return executor.lateReplies.isConnected(loop, now);
+  /**
+   * Whether a router loop that has spoken of transactions is connected to this replica, and its
+   * router is not lost.
+   */
+  public boolean isHeard(long loop, long now, Predicate<Hello> isRouterLost) {
+    return executor.lateReplies.isReachable(loop, now, isRouterLost);
   }
 
   private void applyConverted(byte[] payload) {

@@ -1,0 +1,56 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The groups release the keys of a router that is lost although its connections are open. */
+@Tag("integration")
+final class LostRouterTest extends Scenario {
+  private String first;
+  private String second;
+
+  @BeforeEach
+  void startWithOneReplicaForEachGroup() {
+    start(Long.getLong("test.seed", 1), config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    first = key(1);
+    second = key(2);
+    check("MSET " + first + " old " + second + " old", "+OK");
+    pass(3 * SECOND);
+  }
+
+  /** Returns when the first group has locked its key, and the second has yet to get its part. */
+  private Supplier<String> beginTransaction(long delay) {
+    delay(router(1), leader(2), delay);
+    Supplier<String> reply = ask(router(1), "MSET " + first + " new " + second + " new", null);
+    pass(SECOND / 10);
+    return reply;
+  }
+
+  @Test
+  void aPowerCutOfTheRouterLocksItsKeysForLessThanTwoSeconds() {
+    beginTransaction(60 * SECOND);
+    router(1).die(SimProcess.End.POWER_CUT);
+    long began = world.time();
+
+    check("SET " + first + " later GET", "$old");
+
+    long waited = world.time() - began;
+    assertTrue(waited > SECOND / 2 && waited < 1_800 * MILLI, "waited " + waited / MILLI + " ms");
+  }
+
+  @Test
+  void aRouterThatStillProbesKeepsItsKeys() {
+    Supplier<String> reply = beginTransaction(SECOND);
+
+    check("SET " + first + " later GET", "$new");
+
+    await("the transaction's reply", () -> reply.get() != null);
+    assertEquals("+OK", reply.get());
+  }
+}

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.capacity.NodeFitness;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -167,8 +168,19 @@ final class UnfitNodesTest extends Scenario {
     writeFor(7);
     assertEquals(terms, terms());
     node.timing().slowness(1);
-    writeFor(9);
+    writeFor(3);
+    // If probes have timed out at the slow disk, the node's links count as unstable for a while.
+    for (int seconds = 0; hasUnstableLinks(node); seconds++) {
+      assertTrue(seconds < 40, "the links stay unstable");
+      writeFor(1);
+    }
+    writeFor(6);
     assertEquals(node, leader(1));
+  }
+
+  private boolean hasUnstableLinks(SimNode node) {
+    NodeFitness known = leader(1).core().lanes().of(1).parts().fitness();
+    return known.of(node.id(), world.watch().map().group(1)).reach().unstable() > 0;
   }
 
   @Test

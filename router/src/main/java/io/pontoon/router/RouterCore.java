@@ -112,6 +112,7 @@ public final class RouterCore {
             ports.loops(),
             limits,
             config.get(RouterConfig.MAX_CLIENTS),
+            ports.heapBytes(),
             CommandTable.standard(),
             Consistency.of(Level.valueOf(config.get(RouterConfig.CONSISTENCY).name())),
             new NearCache(

@@ -22,6 +22,9 @@ public final class CommandErrors {
   public static final String TOO_MANY_WAITERS =
       "BUSY too many commands wait for transactions in this group; not executed";
 
+  public static final String SCRIPT_WRITES =
+      "ERR the script writes more than 1 GiB in one shard group; not executed";
+
   private static final int SHOWN_MAX = 128;
 
   /** The first words of errors that say nothing of the command, only of this moment. */

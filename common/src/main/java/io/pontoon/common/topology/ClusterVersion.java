@@ -294,7 +294,7 @@ public final class ClusterVersion {
   /** From here on a planned part that only holds its keys can return the replies of its trial. */
   @Replayed public static final int LOCKED_TRIALS = 11;
 
-  /** From here on a router may ask the controller to pin the slots of a script. */
+  /** From here on a router may ask the controller to gather the slots of a script. */
   public static final int GATHERED_SCRIPTS = 11;
 
   /** From here on the end of a transaction may list older ones that are not settled yet. */

@@ -73,7 +73,6 @@ final class AdminRequests {
         case "REBALANCE START" -> rebalance(true);
         case "REBALANCE PAUSE" -> rebalance(false);
         case "LOCALITY PIN" -> pins.pin(map, words.subList(2, words.size()));
-        case "LOCALITY GATHER" -> pins.gather(map, words.subList(2, words.size()));
         case "LOCALITY UNPIN" -> pins.unpin(map, words.get(2));
         case "UPGRADE FINISH" -> finishUpgrade();
         case "LOCALITY ADD" -> changeRules(words, map.rules().current().with(words.get(2)));

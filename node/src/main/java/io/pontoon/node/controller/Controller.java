@@ -13,6 +13,7 @@ import io.pontoon.common.protocol.ZoneUsage;
 import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.GatherRequest;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
@@ -32,6 +33,7 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -110,6 +112,7 @@ public final class Controller {
   private final PendingChanges pendingChanges = new PendingChanges();
   private final ArrayDeque<MapChange.Depart> ready = new ArrayDeque<>();
   private PinControl pins;
+  private final GatheredSlots gathered = new GatheredSlots();
   private LoadReports reports = new LoadReports(null);
   private SilentZones silentZones;
   private final PlacementStatus status = new PlacementStatus();
@@ -213,6 +216,7 @@ public final class Controller {
       pendingChanges.clear();
       ready.clear();
       pins.reset();
+      gathered.clear();
       reports.clear();
       silentZones.clear();
       status.clear();
@@ -454,6 +458,11 @@ public final class Controller {
       }
 
       @Override
+      public SortedMap<Integer, Integer> gathered() {
+        return gathered.targets(map, now);
+      }
+
+      @Override
       public @Nullable LoadReport report(int node) {
         return reports.of(node);
       }
@@ -531,6 +540,8 @@ public final class Controller {
       adminOutcome = AdminOutcome.told(rebalanceProgress.text(map) + placement);
     } else if (SlotUsage.isReport(words)) {
       adminOutcome = pins.report(words, map.ring().pins());
+    } else if (GatherRequest.is(words)) {
+      adminOutcome = gather(words, map);
     } else if (ZoneUsage.isReport(words)) {
       adminOutcome = reportZone(words, map);
     } else if (waiting.size() >= WAITING_MAX) {
@@ -553,6 +564,24 @@ public final class Controller {
       adminOutcome.changes().forEach(around::request);
       waiting.add(new Waiting(request.id(), adminOutcome, answer, now + ANSWER_NANOS));
     }
+  }
+
+  private AdminOutcome gather(List<String> words, ClusterMap map) {
+    GatherRequest request;
+    try {
+      request = GatherRequest.of(words);
+    } catch (IllegalArgumentException malformed) {
+      return AdminOutcome.refused("malformed set of slots");
+    }
+    if (!GatheredSlots.fitOneGroup(request, map, reports::bytes)) {
+      return AdminOutcome.refused("these slots hold more than one group may");
+    }
+    if (gathered.add(request, map, now)) {
+      int count = request.slots().cardinality();
+      status.decided("gather " + count + " slots, because a router cannot run their script", now);
+      plan(map);
+    }
+    return AdminOutcome.told("");
   }
 
   private AdminOutcome reportZone(List<String> words, ClusterMap map) {

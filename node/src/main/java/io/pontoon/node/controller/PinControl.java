@@ -93,13 +93,6 @@ final class PinControl {
                         + " some with LOCALITY UNPIN"));
   }
 
-  /** A router's request to pin the slots of a script that it cannot run itself. */
-  AdminOutcome gather(ClusterMap map, List<String> words) {
-    return automatic && map.ring().rebalancing()
-        ? pin(map, words)
-        : AdminOutcome.refused("pins are manual, or rebalancing is paused");
-  }
-
   /** {@code LOCALITY UNPIN anchor|ALL}. */
   AdminOutcome unpin(ClusterMap map, String which) {
     Pins pins = map.ring().pins();

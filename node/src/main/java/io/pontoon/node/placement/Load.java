@@ -1,5 +1,7 @@
 package io.pontoon.node.placement;
 
+import java.util.Collections;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** What groups do and hold, as far as the leader of the meta group has heard. */
@@ -42,6 +44,11 @@ public interface Load {
    */
   default String wantedZone() {
     return "";
+  }
+
+  /** The slots that scripts need in one group for now, each with that group. */
+  default SortedMap<Integer, Integer> gathered() {
+    return Collections.emptySortedMap();
   }
 
   /** For how long every slot has been where the ring wants it, in ms. */

@@ -77,8 +77,8 @@ public final class Planner {
       }
     }
     SlotRebalancer slotRebalancer = new SlotRebalancer(planBuilder);
-    if (map.ring().rebalancing() && !planBuilder.isReshaped()) {
-      slotRebalancer.send(map.ring().targets().toArray());
+    if (!planBuilder.isReshaped()) {
+      slotRebalancer.send();
     }
     slotRebalancer.forgetEmpty();
     int surplus = isComplete ? count.surplus() : Sizing.UNKNOWN;

@@ -1,16 +1,19 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.Pins;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.meta.MapChange;
 import java.util.Arrays;
+import java.util.SortedMap;
 
 /**
  * Slots that set out to where the ring wants them, and groups that are forgotten when they have
  * none left. A pause holds all slots back, those of groups that leave as well: whoever asked for it
- * wants quiet.
+ * wants quiet. Only {@linkplain Load#gathered gathered} slots move then, because a script would
+ * otherwise fail.
  *
  * <p>Those from which the fewest are under way are asked first, so that all take part. Each sends a
  * run of slots to one group, because their entries then share messages and syncs. A slot sets out
@@ -30,6 +33,7 @@ final class SlotRebalancer {
 
   private final PlanBuilder planBuilder;
   private final ClusterLayout clusterLayout;
+  private final SortedMap<Integer, Integer> gathered;
 
   /** How many slots each group owns, sends, and takes in. */
   private final int[] owned;
@@ -46,6 +50,7 @@ final class SlotRebalancer {
   SlotRebalancer(PlanBuilder planBuilder) {
     this.planBuilder = planBuilder;
     clusterLayout = planBuilder.clusterLayout;
+    gathered = planBuilder.load.gathered();
     int n = clusterLayout.holders.length;
     owned = new int[n];
     sending = new int[n];
@@ -94,10 +99,17 @@ final class SlotRebalancer {
         && ofNodes[leader(g)] < planBuilder.placementLimits.slotMovesPerNode();
   }
 
-  /**
-   * @param desired the owner of each slot as the ring wants it
-   */
-  void send(int[] desired) {
+  void send() {
+    ClusterMap map = clusterLayout.map;
+    if (map.ring().rebalancing() || !gathered.isEmpty()) {
+      int[] desired = (map.ring().rebalancing() ? map.ring().targets() : map.slots()).toArray();
+      gathered.forEach((slot, group) -> desired[slot] = group);
+      send(desired);
+    }
+  }
+
+  /** {@code desired}: the group that should own each slot. */
+  private void send(int[] desired) {
     int[] slots = inOrderOfOwner(desired);
     int[] next = new int[clusterLayout.holders.length + 1];
     for (int i = slots.length - 1; i >= 0; i--) {
@@ -171,7 +183,7 @@ final class SlotRebalancer {
     return clusterLayout.group(clusterLayout.map.slots().of(slot));
   }
 
-  /** The slots that can set out, each owner's together: pinned ones first, then by target. */
+  /** The slots that can set out, each owner's together: gathered and pinned ones first. */
   private int[] inOrderOfOwner(int[] desired) {
     boolean[] underWay = new boolean[SlotOwners.SLOTS];
     for (SlotMove move : clusterLayout.map.moves()) {
@@ -187,7 +199,9 @@ final class SlotRebalancer {
       int from = owner(slot);
       int to = clusterLayout.group(desired[slot]);
       if (!underWay[slot] && from >= 0 && to >= 0 && from != to && able[from] && able[to]) {
-        boolean pinned = clusterLayout.map.ring().pins().anchorOf(slot) != Pins.NO_ANCHOR;
+        boolean pinned =
+            gathered.containsKey(slot)
+                || clusterLayout.map.ring().pins().anchorOf(slot) != Pins.NO_ANCHOR;
         keys[count++] = (long) from << 33 | (pinned ? 0 : 1L << 32) | (long) to << 16 | slot;
       }
     }

@@ -70,6 +70,7 @@ public final class ClientGateway {
       List<Scheduler> loops,
       ClientLimits limits,
       int maxClients,
+      long heapBytes,
       CommandTable table,
       Consistency usual,
       NearCache near,
@@ -81,7 +82,11 @@ public final class ClientGateway {
     this.metrics = metrics;
     this.clients =
         new Clients(
-            maxClients, loopList, new BackupMeters(metrics, clock), new MessageMeters(metrics));
+            maxClients,
+            heapBytes,
+            loopList,
+            new BackupMeters(metrics, clock),
+            new MessageMeters(metrics));
     metrics.gauge(MetricName.CLIENTS, clients::count);
     metrics.gauge(
         MetricName.CLIENTS_BLOCKED,

@@ -183,7 +183,9 @@ final class PathChooser {
     boolean isNumbered = !compound.isTransaction(spec);
     boolean maySendWhole = !isNumbered && origin != Origin.SPREAD_WATCH;
     if (block.hasScripts) {
-      return maySendWhole ? Fixed.SCRIPT : Planned.SCRIPT;
+      // The parts of a spread watch move with their slots, so one group may come to have them all.
+      boolean movesWatches = routes.map().effectiveVersion() >= ClusterVersion.MOVING_WATCHES;
+      return maySendWhole || (!isNumbered && movesWatches) ? Fixed.SCRIPT : Planned.SCRIPT;
     } else if (origin == Origin.SPREAD_WATCH
         || block.isOfAllKeys
         || (block.leavesSlots && servesAllKeys)) {

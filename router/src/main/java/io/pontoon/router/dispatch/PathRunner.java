@@ -11,6 +11,7 @@ import io.pontoon.router.cluster.reply.ReplyConsumer;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.plan.CommandPlanner;
 import io.pontoon.router.command.script.ScriptCommands;
+import io.pontoon.router.command.script.ScriptResult;
 import io.pontoon.router.dispatch.CommandPath.Bounce;
 import io.pontoon.router.dispatch.CommandPath.Fixed;
 import io.pontoon.router.dispatch.CommandPath.OneGroup;
@@ -186,7 +187,7 @@ final class PathRunner {
       public void onError(Failure failure) {
         if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)
             || (failure.is(Failure.Kind.TOO_LARGE) && fallback == Planned.ELEMENTS)) {
-          planner.plan(own, sink);
+          planner.plan(own, sink, ScriptResult.Remedy.NONE);
         } else {
           sink.onError(failure);
         }
@@ -196,7 +197,11 @@ final class PathRunner {
 
   /** Plans a command at once; the client has nothing else in flight. */
   void plan(Request own) {
+    plan(own, ScriptResult.Remedy.NONE);
+  }
+
+  private void plan(Request own, ScriptResult.Remedy remedy) {
     loop.cachedReads().wrote(own.spec(), own.args());
-    planner.plan(own, own.holdUntilReply());
+    planner.plan(own, own.holdUntilReply(), remedy);
   }
 }

@@ -2,80 +2,103 @@ package io.pontoon.router.locality;
 
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.common.topology.GatherRequest;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.transaction.TransactionLoop;
-import java.util.List;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Pins the slots of a script that a router has too little heap to run, and waits until one group
- * has them all. Owned by one loop.
+ * Has the controller move the slots of a script into one group, and waits until they are there.
+ * Owned by one loop.
  */
 @NullMarked
 public final class SlotGathering {
-  private static final long POLL_NANOS = 20_000_000;
+  private static final long POLL_NANOS = 10_000_000;
 
-  /** The slots keep moving after so many times the deadline, so a later call can succeed. */
+  /** The request is repeated so often, which renews its lease and reaches a new controller. */
+  private static final long RENEWAL_NANOS = 1_000_000_000;
+
+  /** The wait ends if none of the slots has arrived anywhere for so many times the deadline. */
   private static final int DEADLINES_MAX = 12;
 
   private final TransactionLoop loop;
   private final ClusterClient cluster;
-  private final List<Integer> slots;
+  private final GatherRequest request;
+  private final BooleanSupplier isAbandoned;
   private final Consumer<Boolean> then;
-  private final long began;
+  private int[] owners = {};
+  private long epoch = -1;
+  private long progressedAt;
+  private long askedAt;
+  private boolean isAsking;
+  private boolean isRefused;
 
-  /** {@code then} is told once whether the slots are in one group. */
-  public SlotGathering(TransactionLoop loop, List<Integer> slots, Consumer<Boolean> then) {
+  /** {@code then} is told once, in a later turn, whether the slots are in one group. */
+  public SlotGathering(
+      TransactionLoop loop,
+      GatherRequest request,
+      BooleanSupplier isAbandoned,
+      Consumer<Boolean> then) {
     this.loop = loop;
     this.cluster = loop.clusterClient();
-    this.slots = slots;
+    this.request = request;
+    this.isAbandoned = isAbandoned;
     this.then = then;
-    this.began = loop.now();
+    this.askedAt = loop.now() - RENEWAL_NANOS;
   }
 
   public void begin() {
-    if (areTogether()) {
-      loop.later(0, this::poll);
-    } else if (cluster.table().map().version() < ClusterVersion.GATHERED_SCRIPTS) {
-      then.accept(false);
-    } else {
-      List<String> words =
-          Stream.concat(Stream.of("LOCALITY", "GATHER"), slots.stream().map(String::valueOf))
-              .toList();
-      cluster
-          .admin()
-          .askForChange(
-              words,
-              true,
-              result -> {
-                if (result.done()) {
-                  loop.later(0, this::poll);
-                } else {
-                  then.accept(false);
-                }
-              });
-    }
+    loop.later(0, this::poll);
+  }
+
+  /** Whether one group owns all these slots, and none of them is leaving it. */
+  public static boolean areTogether(BitSet slots, ClusterMap map) {
+    return slots.stream().map(map.slots()::of).distinct().count() <= 1
+        && map.moves().stream().noneMatch(move -> slots.get(move.slot()));
   }
 
   private void poll() {
-    if (areTogether()) {
-      then.accept(true);
-    } else if (loop.now() - began > DEADLINES_MAX * cluster.deadline()) {
-      then.accept(false);
-    } else {
-      loop.later(POLL_NANOS, this::poll);
+    ClusterMap map = cluster.table().map();
+    long now = loop.now();
+    if (map.epoch() != epoch) {
+      epoch = map.epoch();
+      if (areTogether(request.slots(), map)) {
+        then.accept(true);
+        return;
+      }
+      int[] current = request.slots().stream().map(map.slots()::of).toArray();
+      progressedAt = Arrays.equals(current, owners) ? progressedAt : now;
+      owners = current;
     }
+    if (isRefused
+        || map.version() < ClusterVersion.GATHERED_SCRIPTS
+        || now - progressedAt > DEADLINES_MAX * cluster.deadline()
+        || isAbandoned.getAsBoolean()) {
+      then.accept(false);
+      return;
+    }
+    if (!isAsking && now - askedAt >= RENEWAL_NANOS) {
+      askedAt = now;
+      ask();
+    }
+    loop.later(POLL_NANOS, this::poll);
   }
 
-  /** A slot that is due to leave would part them again. */
-  private boolean areTogether() {
-    ClusterMap map = cluster.table().map();
-    int group = map.slots().of(slots.getFirst());
-    boolean moves = map.ring().rebalancing();
-    return slots.stream()
-        .allMatch(
-            slot -> map.slots().of(slot) == group && (!moves || map.ring().target(slot) == group));
+  private void ask() {
+    isAsking = true;
+    cluster
+        .admin()
+        .askForChange(
+            request.words(),
+            true,
+            result -> {
+              isAsking = false;
+              isRefused = !result.done() && result.failure().is(Failure.Kind.ERR);
+            });
   }
 }

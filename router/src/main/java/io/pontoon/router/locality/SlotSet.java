@@ -16,6 +16,7 @@ final class SlotSet {
   private final int[] slots = new int[Pins.PIN_SLOTS_MAX];
   private final KeyCursor keys = new KeyCursor();
   private int size;
+  private int latest;
   private boolean overflow;
 
   void clear() {
@@ -31,6 +32,7 @@ final class SlotSet {
   }
 
   void add(int slot) {
+    latest = slot;
     int at = -Arrays.binarySearch(slots, 0, size, slot) - 1;
     if (at >= 0 && size == slots.length) {
       overflow = true;
@@ -38,6 +40,16 @@ final class SlotSet {
       System.arraycopy(slots, at, slots, at + 1, size++ - at);
       slots[at] = slot;
     }
+  }
+
+  /** Whether slots were added that the set has no room for. */
+  boolean hasOverflowed() {
+    return overflow;
+  }
+
+  /** The slot that was added last; negative if there is none. */
+  int latest() {
+    return size == 0 ? -1 : latest;
   }
 
   int size() {

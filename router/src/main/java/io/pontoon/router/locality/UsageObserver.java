@@ -2,12 +2,14 @@ package io.pontoon.router.locality;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.metrics.SingleWriterCounter;
 import io.pontoon.common.protocol.SlotUsage;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.RouteTable;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,6 +42,7 @@ public final class UsageObserver {
   private final SingleWriterCounter crossGroup;
   private final UsageCounter counter = new UsageCounter();
   private final SlotSet slots = new SlotSet();
+  private final KeyCursor keys = new KeyCursor();
   private long periodStart;
   private long reportedAt;
   private boolean hasSpanned;
@@ -98,6 +101,11 @@ public final class UsageObserver {
    */
   public final class ScriptUsage {
     private final SlotSet all = new SlotSet();
+
+    /** The slots for which {@link #all} has no room. */
+    private final BitSet more = new BitSet(0);
+
+    private int latestSlot;
     private final int declared;
     private final boolean declaredSpanGroups;
     private final boolean isSampled = samples < SAMPLES_MAX;
@@ -111,14 +119,28 @@ public final class UsageObserver {
 
     public void addCall(CommandSpec spec, Args args) {
       all.addKeys(spec, args, cluster.table().rules());
+      latestSlot = all.latest();
+      if (all.hasOverflowed()) {
+        for (keys.reset(spec, args); keys.next(); ) {
+          latestSlot = keys.slot(cluster.table().rules());
+          more.set(latestSlot);
+        }
+      }
       if (isSampled) {
         prefix.addKeys(spec, args);
       }
     }
 
-    /** The slots that it has used so far; empty if they are too many for a pin. */
-    public List<Integer> slots() {
-      return all.size() == 1 || all.isPinnable() ? all.toList() : List.of();
+    /** The slots that it has used so far. */
+    public BitSet slots() {
+      BitSet used = (BitSet) more.clone();
+      all.toList().forEach(used::set);
+      return used;
+    }
+
+    /** The slot of its latest key; negative if it has used none. */
+    public int latestSlot() {
+      return latestSlot;
     }
 
     /** Call it once, when the script has committed. */

@@ -31,7 +31,7 @@ public final class Clients {
   private final List<RouterLoop> loops;
   private final BackupMeters backupMeters;
   private final MessageMeters messageMeters;
-  private final RunningScripts scripts = new RunningScripts(Runtime.getRuntime().maxMemory());
+  private final RunningScripts scripts;
   private final Cursors cursors = new Cursors(Runtime.getRuntime().maxMemory() / 16);
   private final IndexUses indexUses = new IndexUses();
   private final Holdings holdings = new Holdings();
@@ -43,7 +43,12 @@ public final class Clients {
   private volatile String refusal;
 
   public Clients(
-      int max, List<RouterLoop> loops, BackupMeters backupMeters, MessageMeters messageMeters) {
+      int max,
+      long heapBytes,
+      List<RouterLoop> loops,
+      BackupMeters backupMeters,
+      MessageMeters messageMeters) {
+    this.scripts = new RunningScripts(heapBytes);
     this.messageMeters = messageMeters;
     this.max = max;
     this.loops = loops;

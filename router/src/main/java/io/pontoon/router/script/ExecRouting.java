@@ -64,7 +64,7 @@ public final class ExecRouting {
     if (keys == null) {
       return null;
     }
-    int group = group(keys, !scripts.isEmpty(), context.routes());
+    int group = group(keys, !scripts.isEmpty(), context);
     // A group publishes a script's SPUBLISH immediately. But it may return the MULTI block's own
     // SPUBLISH to the router, which publishes it later. The two messages could be reordered.
     boolean mayReorder = !scripts.isEmpty() && mayReturnQueuedMessages(group, context);
@@ -88,6 +88,12 @@ public final class ExecRouting {
         version >= ClusterVersion.SHARD_SLOTS && version < ClusterVersion.REDIS_8;
     return (returnsAfterMove && context.routes().groups().length > 1)
         || group != context.routes().groupOf(ChannelKind.SLOT);
+  }
+
+  /** Whether a group could execute the transaction if it had all the slots. */
+  public boolean mayEverTravel(Args exec, List<Invocation> scripts, ScriptContext context) {
+    return scripts.stream().allMatch(script -> ScriptRouting.mayEverTravel(script, context))
+        && keys(exec) != null;
   }
 
   /** Whether a transaction has queued a script or a message. */
@@ -134,11 +140,12 @@ public final class ExecRouting {
     return keys;
   }
 
-  private static int group(List<byte[]> keys, boolean hasScripts, RouteTable routes) {
+  private static int group(List<byte[]> keys, boolean hasScripts, ScriptContext context) {
+    RouteTable routes = context.routes();
     if (routes.groups().length == 1 || (keys.isEmpty() && !hasScripts)) {
       return routes.groupOf(ChannelKind.SLOT);
     }
-    int group = keys.isEmpty() ? ROUTER : routes.groupOf(keys.getFirst());
+    int group = keys.isEmpty() ? context.home() : routes.groupOf(keys.getFirst());
     return keys.stream().allMatch(key -> routes.groupOf(key) == group) ? group : ROUTER;
   }
 

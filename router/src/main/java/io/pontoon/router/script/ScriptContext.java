@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * @param tracksKeys whether the client has {@code CLIENT TRACKING} on
  * @param readsReplicas whether its reads may go to a replica that lags, and so may not know that a
  *     slot has left
+ * @param home the group into which the script's slots were gathered, and which gets it as if the
+ *     cluster had no other; else {@link ScriptRouting#ROUTER}
  */
 @NullMarked
 public record ScriptContext(
@@ -20,7 +22,12 @@ public record ScriptContext(
     long micros,
     Permissions permissions,
     boolean tracksKeys,
-    boolean readsReplicas) {
+    boolean readsReplicas,
+    int home) {
+
+  boolean isGathered() {
+    return home != ScriptRouting.ROUTER;
+  }
 
   int version() {
     return routes.map().version();

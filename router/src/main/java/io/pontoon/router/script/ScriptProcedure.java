@@ -11,6 +11,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.script.CallSteps;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.common.topology.ClusterVersion;
@@ -41,7 +42,13 @@ public final class ScriptProcedure implements Procedure {
   private static final long STEPS_LONG = 2_000_000;
 
   private static final long STEPS_MAX = 2_000_000_000;
+
+  /**
+   * The router's work for a call, in steps. It decides when a script pauses and when it is long,
+   * whereas {@link #STEPS_MAX} bounds the lower count of {@link CallSteps}, as in a group.
+   */
   private static final long STEPS_OF_CALL = 200;
+
   private static final long STEPS_OF_ROUND_TRIP = 5_000;
 
   private static final int BYTES_OF_STEP = 4;
@@ -165,6 +172,8 @@ public final class ScriptProcedure implements Procedure {
     private final KeyNames keyNames = new KeyNames();
     private int database = firstDatabase;
     private long stepsOfCalls;
+    private long calls;
+    private long callBytes;
     private long messageBytes;
     private long scans;
     private boolean isLong;
@@ -271,7 +280,7 @@ public final class ScriptProcedure implements Procedure {
         planner.cancel(timeUp);
       } else if (permit.isKilled()) {
         planner.cancel(KILLED);
-      } else if (steps() > STEPS_MAX) {
+      } else if (script.steps() + CallSteps.of(calls, callBytes) > STEPS_MAX) {
         planner.exceeded(Failure.of(TOO_MANY_STEPS));
         return false;
       } else if (!isLong && (awaitsLong || steps() > STEPS_LONG) && planner.detach()) {
@@ -324,7 +333,10 @@ public final class ScriptProcedure implements Procedure {
     }
 
     private void call(CommandSpec spec, Args args) {
-      stepsOfCalls += STEPS_OF_CALL + CommandCodec.sizeBound(args) / BYTES_OF_STEP;
+      int bytes = CommandCodec.sizeBound(args);
+      stepsOfCalls += STEPS_OF_CALL + bytes / BYTES_OF_STEP;
+      calls++;
+      callBytes += bytes;
       String denial = caller.denial(spec, args);
       if (denial == null) {
         caller.calls(spec, args, database);
@@ -445,6 +457,7 @@ public final class ScriptProcedure implements Procedure {
         replies.add(script.command(), reply);
       }
       stepsOfCalls += reply.length / BYTES_OF_STEP;
+      callBytes += reply.length;
       boolean looksAhead = lookahead.replied(script, reply, proceed);
       script.reply(reply, 0, reply.length);
       // From here on the reply counts as the script's Lua memory.

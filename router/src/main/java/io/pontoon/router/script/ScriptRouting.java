@@ -3,6 +3,7 @@ package io.pontoon.router.script;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.message.ChannelKind;
@@ -15,6 +16,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Chooses where a script runs, and learns from what groups refuse. Owned by one loop.
@@ -41,6 +43,10 @@ public final class ScriptRouting {
 
   /** The loops of a plain script run over its arguments, so these must be few. */
   private static final int PLAIN_ARGUMENTS_MAX = 1024;
+
+  /** The commands without keys that a group executes for a script. */
+  private static final Set<String> KEYLESS_IN_GROUP =
+      Set.of("time", "ping", "echo", "select", "dbsize", "keys");
 
   private static final int REMEMBERED_MAX = 4096;
   private static final byte[] NONE = {};
@@ -69,7 +75,8 @@ public final class ScriptRouting {
 
   /** The group that is to run it, or {@link #ROUTER}. */
   public int group(Invocation invocation, ScriptContext context) {
-    return mayTravel(invocation, context) && !history(invocation).isAlwaysLong()
+    return mayTravel(invocation, context)
+            && (context.isGathered() || !history(invocation).isAlwaysLong())
         ? groupOfKeys(invocation, context)
         : ROUTER;
   }
@@ -80,14 +87,10 @@ public final class ScriptRouting {
    * @param command the arguments of the client's EVAL or FCALL
    */
   public GroupRequest sliced(Invocation invocation, Args command, ScriptContext context) {
-    return history(invocation).isLong()
-        ? slicedIn(groupOfKeys(invocation, context), invocation, command, context)
-        : null;
-  }
-
-  /** The request to run it in slices in this group; null if no group may run it. */
-  public GroupRequest slicedIn(
-      int group, Invocation invocation, Args command, ScriptContext context) {
+    int group =
+        history(invocation).isLong() || context.isGathered()
+            ? groupOfKeys(invocation, context)
+            : ROUTER;
     return group == ROUTER
             || CommandCodec.sizeBound(command) > SLICED_BYTES_MAX
             || !mayEverTravel(invocation, context)
@@ -109,7 +112,7 @@ public final class ScriptRouting {
       boolean mayRun = !keys.isEmpty() || hasWholeGroup(invocation.readOnly(), context);
       return mayRun ? context.routes().groups()[0] : ROUTER;
     }
-    int common = ROUTER;
+    int common = context.home();
     for (byte[] key : keys) {
       int its = context.routes().groupOf(key);
       if (common != ROUTER && its != common) {
@@ -122,14 +125,23 @@ public final class ScriptRouting {
 
   /** Whether a group may run it, wherever its keys are. */
   boolean mayTravel(Invocation invocation, ScriptContext context) {
-    return mayEverTravel(invocation, context) && !history(invocation).isAvoided(context.now());
+    return mayEverTravel(invocation, context)
+        && (context.isGathered() || !history(invocation).isAvoided(context.now()));
   }
 
-  private static boolean mayEverTravel(Invocation invocation, ScriptContext context) {
+  /** Whether a group may run it, wherever its keys are and whatever groups have refused. */
+  public static boolean mayEverTravel(Invocation invocation, ScriptContext context) {
     // Only the router can track the undeclared keys that a script reads.
     return (!context.tracksKeys() || invocation.script().declaresAllKeys())
         && mayTravel(context.permissions())
         && invocation.script().source().length <= SOURCE_MAX;
+  }
+
+  /** Whether a group that has all slots can execute this call of a script. */
+  public static boolean mayCallInGroup(CommandSpec spec) {
+    return (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER)
+        || Publications.takes(spec)
+        || KEYLESS_IN_GROUP.contains(spec.name());
   }
 
   /** A user's permissions travel with each call. */
@@ -156,6 +168,7 @@ public final class ScriptRouting {
       }
     }
     return history.hasFinished()
+        && !context.isGathered()
         && !history.isAvoided(context.now())
         && mayEverTravel(invocation, context)
         && context.permissions().allowsEach(invocation.script().plainCalls(), keys);

@@ -35,11 +35,13 @@ public final class SlicedProcedure implements Procedure {
   private final ScriptCaller caller;
   private final RunningScripts running;
   private final Supplier<@Nullable GroupRequest> requests;
+  private final Consumer<byte[]> refusals;
   private final Procedure inRouter;
   private boolean isRefused;
 
   /**
    * @param requests supplies the result of {@link ScriptRouting#sliced} for each attempt
+   * @param refusals takes the reply with which the group gives the script up
    */
   public SlicedProcedure(
       Invocation invocation,
@@ -47,7 +49,9 @@ public final class SlicedProcedure implements Procedure {
       ScriptCaller caller,
       RunningScripts running,
       Supplier<@Nullable GroupRequest> requests,
+      Consumer<byte[]> refusals,
       Procedure inRouter) {
+    this.refusals = refusals;
     this.invocation = invocation;
     this.database = database;
     this.caller = caller;
@@ -104,6 +108,7 @@ public final class SlicedProcedure implements Procedure {
         proceed();
       } else if (refusal != ScriptRefusal.LOCKED) {
         isRefused = true;
+        refusals.accept(reply);
         request.refused(refusal, caller.now());
         planner.retry(0, LATE);
       } else if (++stalls < STALLS_MAX) {

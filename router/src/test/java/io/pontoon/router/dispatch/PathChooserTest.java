@@ -133,7 +133,7 @@ class PathChooserTest {
     "lmove A A left left,              ONE_GROUP,         ONE_GROUP,      PLANNED(ELEMENTS)",
     "lmove A B left left,              PLANNED(ELEMENTS), PLANNED(ELEMENTS), PLANNED(ELEMENTS)",
     "copy A B; scan 0,                 PLANNED(SCAN),     PLANNED(SCAN),  PLANNED(SCAN)",
-    "eval x 1 A,        SCRIPT->PLANNED(SCRIPT), PLANNED(SCRIPT), PLANNED(SCRIPT)",
+    "eval x 1 A,        SCRIPT->PLANNED(SCRIPT), PLANNED(SCRIPT), SCRIPT->PLANNED(SCRIPT)",
     "ts.add A 1 1,      SCRIPT->PLANNED(SCRIPT), PLANNED(LINKS),  OWN_TRANSACTION->PLANNED(LINKS)",
     "ts.add A 1 1; get B, OWN_TRANSACTION->PLANNED(LINKS), PLANNED(LINKS),"
         + " OWN_TRANSACTION->PLANNED(LINKS)",

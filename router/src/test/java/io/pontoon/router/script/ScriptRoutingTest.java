@@ -46,7 +46,14 @@ class ScriptRoutingTest {
   private static ScriptContext context(int groups, int version, long now, boolean readsReplicas) {
     RouteTable routes =
         new RouteTable(Bootstrap.map("test", List.of(NODE), groups, 1, 150).founded(version));
-    return new ScriptContext(routes, now, 0, User.OPEN_DEFAULT.permissions(), false, readsReplicas);
+    return new ScriptContext(
+        routes,
+        now,
+        0,
+        User.OPEN_DEFAULT.permissions(),
+        false,
+        readsReplicas,
+        ScriptRouting.ROUTER);
   }
 
   private GroupRequest request(boolean mayBeOvertaken) {
@@ -123,7 +130,9 @@ class ScriptRoutingTest {
   private boolean mayPipelineWith(String... rules) {
     Permissions permissions = User.stored("user", List.of(rules)).permissions();
     return routing.mayPipeline(
-        call, new ScriptContext(oneGroup.routes(), 0, 0, permissions, false, false));
+        call,
+        new ScriptContext(
+            oneGroup.routes(), 0, 0, permissions, false, false, ScriptRouting.ROUTER));
   }
 
   @Test

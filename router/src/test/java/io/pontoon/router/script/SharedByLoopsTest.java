@@ -28,7 +28,7 @@ class SharedByLoopsTest {
 
   @Test
   void clients() {
-    Clients clients = new Clients(10_000, List.of(), null, null);
+    Clients clients = new Clients(10_000, 1 << 30, List.of(), null, null);
     assertEquals(10_000, granted(40_000, i -> clients.enter()));
     assertEquals(10_000, clients.count());
   }

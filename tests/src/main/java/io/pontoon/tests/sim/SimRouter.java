@@ -15,6 +15,7 @@ public final class SimRouter extends SimProcess {
   static final int PORT = 6379;
 
   private RouterConfig config;
+  private long heapBytes = RouterPorts.SIMULATED_HEAP_BYTES;
   private RouterCore core;
   private long earlierContinuations;
   private List<NodeAddress> configured = List.of();
@@ -48,7 +49,8 @@ public final class SimRouter extends SimProcess {
             processRun.buffers(),
             schedulers,
             setup -> join(setup, processRun),
-            Runnable::run);
+            Runnable::run,
+            heapBytes);
     loops
         .getFirst()
         .execute(
@@ -100,6 +102,11 @@ public final class SimRouter extends SimProcess {
   /** Gives it other settings for its next start. */
   public void reconfigure(RouterConfig next) {
     config = next;
+  }
+
+  /** Sets the heap that it assumes from its next start on. */
+  public void heapBytes(long bytes) {
+    heapBytes = bytes;
   }
 
   /** How often its processes have continued a run in flight. */

@@ -161,14 +161,15 @@ class LargeRepliesTest {
     return reply;
   }
 
-  /** The keys of two groups make the router run the script. */
+  /** The script calls a server command, so the router runs it and its slots stay apart. */
   private static void inScript(RespConnection client, List<String> words, int count) {
     long before = client.ask("INCRBY", cases.tag + "count", "0").number();
     List<String> eval =
         new ArrayList<>(
             List.of(
                 "EVAL",
-                "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2]) local all = {} for i = 1, "
+                "redis.call('PUBSUB', 'NUMPAT') redis.call('INCR', KEYS[1])"
+                    + " redis.call('INCR', KEYS[2]) local all = {} for i = 1, "
                     + count
                     + " do all[i] = redis.pcall(unpack(ARGV)) end return all",
                 "2",

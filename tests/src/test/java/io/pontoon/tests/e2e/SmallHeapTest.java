@@ -100,9 +100,6 @@ class SmallHeapTest {
         String declared = script.formatted("KEYS[2]");
         String sum = keyApartFromLarge(client);
         client.ask("REBALANCE", "PAUSE");
-        assertTrue(client.call("EVAL", declared, "2", sum, "large").text().startsWith("OOM"));
-
-        client.ask("REBALANCE", "START");
         assertEquals(length, client.ask("EVAL", declared, "2", sum, "large").number());
         assertEquals(2 * length, client.ask("EVAL", declared, "2", sum, "large").number());
         String undeclared = script.formatted("'large'");

@@ -13,6 +13,7 @@ import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.script.CallSteps;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.common.script.ScriptRun;
 import io.pontoon.common.topology.ClusterVersion;
@@ -39,9 +40,7 @@ final class AppliedScript {
   private static final int TOUCHED_OF_STEP = 128;
 
   private static final long REPORTED_STEPS = 250_000;
-  private static final long STEPS_OF_CALL = 100;
   private static final long STEPS_OF_ELEMENT = 10;
-  private static final int BYTES_OF_STEP = 16;
 
   /** With fewer steps spent on keys, a script that exceeds its budget is cheaper in a router. */
   private static final long KEY_STEPS_SLICED = 10_000;
@@ -108,6 +107,9 @@ final class AppliedScript {
 
   /** What its calls have replied. It may store that again before it removes the original. */
   private long readBytes;
+
+  /** The step at which it stops looking for more missing slots; see {@link #skip}. */
+  private long explorationEnd = Long.MAX_VALUE;
 
   AppliedScript(
       Execution x,
@@ -178,6 +180,9 @@ final class AppliedScript {
   private ScriptRefusal proceed() {
     boolean resp3 = x.reply.resp3();
     ScriptRefusal refusal = finish();
+    if (scope.lacksSlots()) {
+      refusal = ScriptRefusal.NOT_LOCAL;
+    }
     if (refusal == null && sliced == null) {
       refusal = scope.checkGrowth(0);
     }
@@ -198,16 +203,15 @@ final class AppliedScript {
   private long steps() {
     return run.steps()
         - stepsBefore
-        + calls * STEPS_OF_CALL
         + elements * STEPS_OF_ELEMENT
-        + Math.max(0, bytes - uploaded) / BYTES_OF_STEP;
+        + CallSteps.of(calls, Math.max(0, bytes - uploaded));
   }
 
   /** Runs the script to its end; returns null, or why that cannot be here. */
   private ScriptRefusal finish() {
     int begin = x.reply.length();
     while (true) {
-      long left = scope.budget() - steps();
+      long left = Math.min(scope.budget(), explorationEnd) - steps();
       ScriptRun.State state = left > 0 ? runLua(left) : ScriptRun.State.PAUSED;
       if (state == ScriptRun.State.OUT_OF_MEMORY && sliced != null) {
         return ScriptRefusal.OVER_BUDGET;
@@ -245,14 +249,14 @@ final class AppliedScript {
     do {
       long before = run.steps();
       state = run.run(Math.min(piece, end - before));
-      x.keyspace.effort().report(run.steps() - before + STEPS_OF_CALL);
+      x.keyspace.effort().report(run.steps() - before + CallSteps.of(1, 0));
     } while (state == ScriptRun.State.PAUSED && run.steps() < end);
     return state;
   }
 
   private ScriptRefusal overBudget() {
     long onKeys =
-        callsOnKeys * STEPS_OF_CALL + elements * STEPS_OF_ELEMENT + touched / TOUCHED_OF_STEP;
+        CallSteps.of(callsOnKeys, 0) + elements * STEPS_OF_ELEMENT + touched / TOUCHED_OF_STEP;
     return sliced != null || hasWholeGroup && onKeys >= KEY_STEPS_SLICED
         ? ScriptRefusal.TOO_LONG
         : ScriptRefusal.OVER_BUDGET;
@@ -290,6 +294,9 @@ final class AppliedScript {
         x.reply.integer(0);
       }
     } else if (isResultUsed) {
+      if (hasWholeGroup && (isReturned || !scope.hasChannels(slot))) {
+        scope.lacks(slot, slot + 1);
+      }
       return ScriptRefusal.NOT_LOCAL;
     } else {
       record(spec, args, false, 0);
@@ -319,7 +326,10 @@ final class AppliedScript {
   /** The bytes that it touches are not counted: they depend on the replica's hash table. */
   private ScriptRefusal callOnAllKeys(CommandSpec spec, Args args, long keysVisited) {
     if (!reachesAllKeys) {
-      return whyNotAllKeys();
+      // With too many keys, further slots would not help.
+      return keysVisited > LISTED_KEYS_MAX && !scope.group().slots().ownsAll()
+          ? ScriptRefusal.NOT_LOCAL
+          : whyNotAllKeys();
     }
     scope.spend(keysVisited * STEPS_OF_ELEMENT);
     return scope.budget() > 0 && keysVisited <= LISTED_KEYS_MAX
@@ -328,14 +338,19 @@ final class AppliedScript {
   }
 
   private ScriptRefusal whyNotAllKeys() {
-    return hasWholeGroup && sliced == null && scope.group().slots().ownsAll()
-        ? ScriptRefusal.LOCKED
-        : ScriptRefusal.NOT_LOCAL;
+    if (!hasWholeGroup || sliced != null) {
+      return ScriptRefusal.NOT_LOCAL;
+    }
+    return scope.group().slots().ownsAll() ? ScriptRefusal.LOCKED : scope.needsAllSlots();
   }
 
   private ScriptRefusal callOnKeys(CommandSpec spec, Args args) {
     Args named = keyNames.of(database, spec, args);
     ScriptRefusal refusal = reachesAllKeys ? null : checkKeys(spec, args, named);
+    if (scope.lacksSlots() && (refusal != null || spec.isWrite())) {
+      skip();
+      return null;
+    }
     if (refusal != null) {
       return refusal;
     }
@@ -354,6 +369,29 @@ final class AppliedScript {
     touched += its;
     touchedMost = Math.max(touchedMost, its);
     return refusal == null ? scope.checkGrowth(readBytes) : refusal;
+  }
+
+  /**
+   * Answers a call of a script that will be refused for missing slots. The script goes on so that
+   * the refusal can list more of them, which saves rounds if they are moved here. It takes at most
+   * as many steps again, or the rest of its slice.
+   */
+  private void skip() {
+    if (sliced == null) {
+      explorationEnd = Math.min(explorationEnd, 2 * steps());
+    }
+    x.reply.nil();
+  }
+
+  /** Notes the slots that the group lacks, from the cursor's key on. */
+  private ScriptRefusal missingFromCursor() {
+    do {
+      int slot = cursor.slot(x.keyspace.rules());
+      if (!scope.group().slots().owns(slot)) {
+        scope.lacks(slot, slot + 1);
+      }
+    } while (cursor.next());
+    return ScriptRefusal.NOT_LOCAL;
   }
 
   /** The patterns of SORT may lead to keys that its user must not read. */
@@ -382,7 +420,7 @@ final class AppliedScript {
         continue;
       }
       if (!isOwned && !slots.get(slot)) {
-        return ScriptRefusal.NOT_LOCAL;
+        return hasWholeGroup ? missingFromCursor() : ScriptRefusal.NOT_LOCAL;
       }
       if (locks.isEverythingTaken()
           || locks.mustWait(named.array(), named.offset(key), named.length(key), true)) {
@@ -409,7 +447,7 @@ final class AppliedScript {
     }
     scope.runCall(commands, each);
     if (each.result.needsOtherKeys()) {
-      return ScriptRefusal.NOT_LOCAL;
+      return hasWholeGroup && sliced == null ? scope.needsAllSlots() : ScriptRefusal.NOT_LOCAL;
     }
     long before = x.lookedAt();
     elements += x.endCall(each) - before;

@@ -142,7 +142,7 @@ final class OpenTransaction implements Transactions.Open {
 
   private @Nullable String exceededLimit(Execution x, GrowthRoom room) {
     if (grown > BYTES_MAX || x.keyspace.journals().suspendedBytes() > BYTES_MAX) {
-      return "ERR the script writes more than 1 GiB in one shard group; not executed";
+      return CommandErrors.SCRIPT_WRITES;
     }
     if (notices.size() > NOTICES_MAX) {
       return "ERR the script causes more than "

@@ -1,6 +1,7 @@
 package io.pontoon.node.command.internal;
 
 import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -221,7 +222,7 @@ public final class PlannedCommands {
       run(x, conditions, i, i - first, returnsAll);
       grown += x.nested().spec().hasKeys() ? x.keyspace.traffic().grown() - before : 0;
       if (grown > GROWTH_MAX) {
-        x.result.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
+        x.result.fail(CommandErrors.SCRIPT_WRITES);
         hold = false;
       } else if (!x.settings().growth().mayAdd(x, 0)) {
         hold = false;

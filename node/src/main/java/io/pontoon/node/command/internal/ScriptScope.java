@@ -16,6 +16,7 @@ import io.pontoon.node.command.ScriptState;
 import io.pontoon.node.message.SubscriptionTable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -80,6 +81,9 @@ final class ScriptScope {
 
   /** The bytes that the calls of its scripts have written. */
   private long grown;
+
+  /** The slots that its scripts need and the group lacks; null if there are none. */
+  private @Nullable BitSet missing;
 
   /** See {@link #fail}. */
   private @Nullable String failure;
@@ -262,6 +266,33 @@ final class ScriptScope {
     return ScriptRefusal.DENIED;
   }
 
+  /**
+   * Notes that a script needs the slots from {@code first} up to {@code end}, which is excluded.
+   */
+  void lacks(int first, int end) {
+    if (x.settings().followsVersion11()) {
+      missing = missing == null ? new BitSet() : missing;
+      missing.set(first, end);
+    }
+  }
+
+  /** The refusal for a command that may touch keys of any slot. */
+  ScriptRefusal needsAllSlots() {
+    if (!group().slots().ownsAll()) {
+      lacks(0, Slots.COUNT);
+    }
+    return ScriptRefusal.NOT_LOCAL;
+  }
+
+  boolean lacksSlots() {
+    return missing != null;
+  }
+
+  /** Encodes a refusal, with the slots of {@link #lacks}. */
+  byte[] reply(ScriptRefusal refusal) {
+    return missing == null ? refusal.reply() : ScriptRefusal.lacking(missing);
+  }
+
   /** The error of {@link #fail}; null if there is none. */
   @Nullable String failure() {
     return failure;
@@ -285,7 +316,7 @@ final class ScriptScope {
       x.events.rollBack(events);
       if (failure == null) {
         x.result.discard();
-        x.reply.raw(refusal.reply());
+        x.reply.raw(reply(refusal));
       } else {
         x.result.fail(failure);
       }

@@ -102,7 +102,7 @@ final class ScriptedTransaction {
     }
     if (spec.route() != CommandSpec.Route.ROUTER) {
       commands.run(each);
-      return each.result.needsOtherKeys() ? ScriptRefusal.NOT_LOCAL : scope.checkGrowth(0);
+      return each.result.needsOtherKeys() ? scope.needsAllSlots() : scope.checkGrowth(0);
     } else if (!Publications.takes(spec)) {
       scope.replyTime(scope.nextTime(ByteBuffer.wrap(each.args.bytes(0)).getLong()));
     } else {

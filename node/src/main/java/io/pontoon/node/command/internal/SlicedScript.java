@@ -64,7 +64,7 @@ final class SlicedScript {
     }
     byte[] reply =
         refusal != null
-            ? refusal.reply()
+            ? scope.reply(refusal)
             : Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
     x.result.discard();
     x.reply.array(1);

@@ -23,6 +23,13 @@ public record Failure(Kind kind, String text) {
   public static final Failure SLOTS_MOVED =
       new Failure(Kind.SLOTS_MOVED, "TRYAGAIN slots are migrating; not executed");
 
+  /** A planned transaction has held its locks for too long. */
+  public static final Failure LOCKED_TOO_LONG =
+      new Failure(
+          Kind.ERR,
+          "ERR the script was stopped after holding its keys for 12 times router.deadline; not"
+              + " executed");
+
   static final String NO_ROOM =
       "BUSY large commands and replies in flight fill the router's heap (-Xmx); not executed,"
           + " try again";
@@ -137,6 +144,16 @@ public record Failure(Kind kind, String text) {
 
   public boolean isOutOfRoom() {
     return kind == Kind.OUT_OF_ROOM;
+  }
+
+  /**
+   * Whether a script has exceeded a limit in the router that it may meet in a group. A group needs
+   * no router's heap, no round trips and no copies of other groups' values.
+   */
+  public boolean mayFitOneGroup() {
+    return kind == Kind.TOO_LARGE
+        || equals(LOCKED_TOO_LONG)
+        || text.equals(CommandErrors.SCRIPT_WRITES);
   }
 
   public boolean isIndeterminate() {

@@ -46,8 +46,8 @@ public final class CommandPlanner {
    * Plans and runs a request. The client must have nothing else in flight. {@code sink} gets the
    * reply.
    */
-  public void plan(Request own, ReplySink sink) {
-    ScriptResult result = scripts.result(own, sink);
+  public void plan(Request own, ReplySink sink, ScriptResult.Remedy remedy) {
+    ScriptResult result = scripts.result(own, sink).with(remedy);
     NumberedWrite numbered =
         own.spec().equals(compound.once()) ? NumberedWrite.read(compound, own.args()) : null;
     CommandSpec spec = numbered == null ? own.spec() : numbered.spec();

@@ -60,14 +60,23 @@ final class CallStep extends ScriptStep {
     if (tracking != null && (calls == null || !calls.stream().allMatch(CommandSpec::isWrite))) {
       tracking.sendsScript(request.spec(), request.args());
     }
-    ScriptContext context = context(request.client().clusterClient().table());
-    return scripts.routing().request(invocation(), request.args(), target, context, reserved);
+    return scripts.routing().request(invocation(), request.args(), target, context(), reserved);
   }
 
   @Override
-  protected void runAlone() {
+  boolean mayEverTravel(ScriptContext context) {
+    return ScriptRouting.mayEverTravel(invocation(), context);
+  }
+
+  @Override
+  void planSlices(GatheredRun run, Runnable refused) {
+    scripts.planSlices(request, invocation(), this::context, run, refused);
+  }
+
+  @Override
+  void plan(ScriptResult.Remedy remedy) {
     if (invocation != null) {
-      scripts.plan(request, invocation, () -> context(request.client().clusterClient().table()));
+      scripts.plan(request, invocation, this::context, remedy);
       return;
     }
     scripts

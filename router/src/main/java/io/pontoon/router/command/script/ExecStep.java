@@ -7,11 +7,11 @@ import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.pipeline.StepTrait;
 import io.pontoon.router.pipeline.StepTraits;
-import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +32,10 @@ final class ExecStep extends ScriptStep {
 
   private @Nullable RouteTable routedBy;
 
-  private final Handler fallback;
+  private final BiConsumer<Request, ScriptResult.Remedy> fallback;
 
-  ExecStep(ScriptCommands scripts, Request request, Handler fallback) {
+  ExecStep(
+      ScriptCommands scripts, Request request, BiConsumer<Request, ScriptResult.Remedy> fallback) {
     super(scripts, request);
     this.fallback = fallback;
   }
@@ -66,9 +67,27 @@ final class ExecStep extends ScriptStep {
   }
 
   @Override
-  protected void runAlone() {
+  boolean mayEverTravel(ScriptContext context) {
+    return invocations != null
+        && scripts.execRouting().mayEverTravel(request.args(), invocations, context);
+  }
+
+  @Override
+  boolean needsChannels() {
+    return scripts.execRouting().hasShardMessage(request.args());
+  }
+
+  /** No group runs a block in slices, even if it has all slots. */
+  @Override
+  void planSlices(GatheredRun run, Runnable refused) {
+    refused.run();
+  }
+
+  @Override
+  void plan(ScriptResult.Remedy remedy) {
     if (invocations != null) {
-      plan();
+      routedBy = null; // A remedy may route it again with the same table.
+      fallback.accept(request, remedy);
       return;
     }
     scripts
@@ -80,11 +99,7 @@ final class ExecStep extends ScriptStep {
               invocations = all;
               requeue();
             },
-            this::plan);
-  }
-
-  private void plan() {
-    fallback.run(request);
+            () -> fallback.accept(request, remedy));
   }
 
   @Override

@@ -7,19 +7,17 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.search.SearchHandlers;
-import io.pontoon.router.locality.SlotGathering;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.request.ClientContext;
-import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.script.CatalogCommand;
 import io.pontoon.router.script.ExecRouting;
-import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.script.ScriptContext;
 import io.pontoon.router.script.ScriptOwner;
@@ -30,6 +28,7 @@ import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -117,7 +116,7 @@ public final class ScriptCommands {
    *
    * @param plan executes a block that no group can
    */
-  public void queue(Request request, Handler plan) {
+  public void queue(Request request, BiConsumer<Request, ScriptResult.Remedy> plan) {
     pipelines.add(
         compound.isTransaction(request.spec())
             ? new ExecStep(this, request, plan)
@@ -158,50 +157,63 @@ public final class ScriptCommands {
    *
    * @param context gives the present one
    */
-  void plan(Request own, Invocation invocation, Supplier<ScriptContext> context) {
-    ScriptResult result = result(own);
-    int database = own.session().database();
-    ScriptProcedure inRouter = procedure(invocation, database, result);
+  void plan(
+      Request own,
+      Invocation invocation,
+      Supplier<ScriptContext> context,
+      ScriptResult.Remedy remedy) {
+    ScriptResult result = result(own).with(remedy);
+    ScriptProcedure inRouter = procedure(invocation, own.session().database(), result);
     // Tracking begins at a call, and would miss a change since an earlier prefetch.
     boolean readsAhead = own.client().tracking() == null;
-    ScriptProcedure procedure = readsAhead ? inRouter.readingAhead(scriptRouting) : inRouter;
-    Consumer<Supplier<GroupRequest>> run =
-        requests ->
-            planned.run(
-                result.transaction(
-                    own.session(),
-                    own.spec(),
-                    own.args(),
-                    new SlicedProcedure(
-                        invocation,
-                        database,
-                        result,
-                        loop.clients().scripts(),
-                        requests,
-                        procedure)));
-    result.ifRouterIsTooSmall(
-        (slots, failure) -> {
-          Supplier<GroupRequest> inGroup =
-              () -> {
-                ScriptContext now = context.get();
-                int group = now.routes().groupOf(slots.getFirst());
-                return scriptRouting.slicedIn(group, invocation, own.args(), now);
-              };
-          if (context.get().routes().groups().length == 1 || inGroup.get() == null) {
-            result.onError(failure);
-            return;
-          }
-          Consumer<Boolean> then =
-              areTogether -> {
-                if (areTogether) {
-                  run.accept(inGroup);
-                } else {
-                  result.onError(failure);
-                }
-              };
-          new SlotGathering(loop, slots, then).begin();
-        });
-    run.accept(() -> scriptRouting.sliced(invocation, own.args(), context.get()));
+    Procedure otherwise = readsAhead ? inRouter.readingAhead(scriptRouting) : inRouter;
+    plan(own, invocation, context, result, _ -> {}, otherwise);
+  }
+
+  /** As {@link #plan}, but runs {@code refused} instead of running the script in the router. */
+  void planSlices(
+      Request own,
+      Invocation invocation,
+      Supplier<ScriptContext> context,
+      GatheredRun gathered,
+      Runnable refused) {
+    Failure givenUp = Failure.of(gathered.failure().text());
+    ScriptResult result =
+        result(own)
+            .with(
+                (failure, _) -> {
+                  boolean isRefused = failure.equals(givenUp);
+                  if (isRefused) {
+                    refused.run();
+                  }
+                  return isRefused;
+                });
+    plan(
+        own,
+        invocation,
+        context,
+        result,
+        reply -> gathered.refused(reply, 0, reply.length),
+        (planner, _) -> planner.cancel(givenUp.text()));
+  }
+
+  private void plan(
+      Request own,
+      Invocation invocation,
+      Supplier<ScriptContext> context,
+      ScriptResult result,
+      Consumer<byte[]> refusals,
+      Procedure otherwise) {
+    Procedure procedure =
+        new SlicedProcedure(
+            invocation,
+            own.session().database(),
+            result,
+            loop.clients().scripts(),
+            () -> scriptRouting.sliced(invocation, own.args(), context.get()),
+            refusals,
+            otherwise);
+    planned.run(result.transaction(own.session(), own.spec(), own.args(), procedure));
   }
 
   private ScriptProcedure procedure(Invocation invocation, int database, ScriptResult result) {

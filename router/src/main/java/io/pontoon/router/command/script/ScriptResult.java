@@ -25,13 +25,13 @@ import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.PublishingReply;
 import io.pontoon.router.script.ScriptCaller;
 import io.pontoon.router.script.ScriptOwner;
+import io.pontoon.router.script.ScriptRouting;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -69,8 +69,15 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   private PendingCalls.Call unanswered;
 
-  /** See {@link #ifRouterIsTooSmall}; null for none. */
-  private BiConsumer<List<Integer>, Failure> tooSmall;
+  private Remedy remedy = Remedy.NONE;
+
+  /** Whether a group runs this attempt in slices. */
+  private boolean isSliced;
+
+  /** Whether a script has made a call that no group can execute. */
+  private boolean needsRouter;
+
+  private boolean readsAllKeys;
 
   ScriptResult(
       CommandTable table,
@@ -102,18 +109,25 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
         (planner, reply) -> {
           publications.clear(); // those of an attempt that was given up
           audited = null;
+          isSliced = false;
           client.loop().counters().scriptPlanned(attempts++ > 0);
           procedure.run(planner, reply);
         },
         this);
   }
 
-  /**
-   * Sets what happens, once, instead of failing a script that needs more than the router's heap.
-   * {@code remedy} takes the slots that the script has used.
-   */
-  void ifRouterIsTooSmall(BiConsumer<List<Integer>, Failure> remedy) {
-    tooSmall = remedy;
+  /** Another way to execute a script after its planned transaction has failed. */
+  public interface Remedy {
+    Remedy NONE = (_, _) -> false;
+
+    /** Returns whether it takes over; if not, the client gets the failure. */
+    boolean takesOver(Failure failure, UsageObserver.ScriptUsage usage);
+  }
+
+  /** Sets the remedy. It is asked only about a script that a group may still be able to run. */
+  public ScriptResult with(Remedy other) {
+    remedy = other;
+    return this;
   }
 
   @Override
@@ -141,6 +155,8 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void calls(CommandSpec spec, Args args, int database) {
+    needsRouter |= !ScriptRouting.mayCallInGroup(spec);
+    readsAllKeys |= spec.isOfAllKeys();
     unanswered = client.loop().auditor().inScript(client, spec, args, database);
     if (unanswered != null) {
       audited = audited == null ? client.loop().auditor().newCalls() : audited;
@@ -182,6 +198,7 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void runsInSlices(GroupRequest request) {
+    isSliced = true;
     writes.add(request.row(), request.args());
     if (client.tracking() != null) {
       client.tracking().sendsScript(request.row(), request.args());
@@ -297,15 +314,17 @@ public final class ScriptResult implements ScriptCaller, ReplySink {
 
   @Override
   public void onError(Failure failure) {
-    BiConsumer<List<Integer>, Failure> remedy = tooSmall;
-    tooSmall = null;
-    if (remedy != null && failure.is(Failure.Kind.TOO_LARGE) && !usage.slots().isEmpty()) {
-      remedy.accept(usage.slots(), failure);
+    if (mayRunInGroup(failure) && remedy.takesOver(failure, usage)) {
       return;
     }
     Failure error = isExec ? failure.ofExec() : failure;
     audit(AuditRecord.codeOf(error.text()));
     sink.onError(new Failure(error.kind(), error.text().replace('\r', ' ').replace('\n', ' ')));
+  }
+
+  /** A command on all keys cannot be sliced, so a group helps only if the heap was too small. */
+  private boolean mayRunInGroup(Failure failure) {
+    return !isSliced && !needsRouter && (!readsAllKeys || failure.is(Failure.Kind.TOO_LARGE));
   }
 
   private record Copying(Consumer<byte[]> then) implements ReplySink {

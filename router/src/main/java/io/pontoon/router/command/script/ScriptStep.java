@@ -2,10 +2,12 @@ package io.pontoon.router.command.script;
 
 import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.HeldReplies;
 import io.pontoon.router.cluster.reply.ReplyConsumer;
+import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.ClientContext;
@@ -13,13 +15,15 @@ import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;
+import io.pontoon.router.script.ScriptRouting;
+import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pipeline step for a script, or for a MULTI block with scripts or PUBLISH. The step is sent to a
  * group if a single group can run it. If the group refuses the step and resending cannot help, the
- * router plans the step.
+ * router plans the step. If it exceeds a limit there, it becomes a {@link GatheredRun}.
  */
 @NullMarked
 abstract class ScriptStep extends Step {
@@ -44,6 +48,12 @@ abstract class ScriptStep extends Step {
 
   private @Nullable ScriptResult publisher;
 
+  /** Whether a group has refused the step, and sending it again cannot help. */
+  private boolean isRefused;
+
+  /** Null unless the step has exceeded a limit of the router. */
+  private @Nullable GatheredRun gathered;
+
   ScriptStep(ScriptCommands scripts, Request request) {
     super(request);
     this.scripts = scripts;
@@ -55,7 +65,25 @@ abstract class ScriptStep extends Step {
   /** Returns the request for the group. For {@code reserved}, see {@link #command}. */
   abstract GroupRequest groupRequest(boolean reserved);
 
-  final ScriptContext context(RouteTable routes) {
+  /** As {@link #runAlone}, before any slots are gathered. */
+  abstract void plan(ScriptResult.Remedy remedy);
+
+  /** Runs it in slices in the group of its gathered slots, or else runs {@code refused}. */
+  abstract void planSlices(GatheredRun run, Runnable refused);
+
+  /** Whether a group could execute it if that group had all the slots. */
+  abstract boolean mayEverTravel(ScriptContext context);
+
+  /** Whether only the group of the pub/sub channels can execute it. */
+  boolean needsChannels() {
+    return false;
+  }
+
+  final ScriptContext context() {
+    return context(request.client().clusterClient().table());
+  }
+
+  private ScriptContext context(RouteTable routes) {
     ClientContext client = request.client();
     RouterLoop loop = client.loop();
     return new ScriptContext(
@@ -64,12 +92,57 @@ abstract class ScriptStep extends Step {
         loop.wallMicros(),
         client.state().permissions(),
         client.tracking() != null,
-        request.session().consistency().level() != Level.STRONG);
+        request.session().consistency().level() != Level.STRONG,
+        gathered == null ? ScriptRouting.ROUTER : gathered.group(routes));
   }
 
   @Override
   protected final int route(RouteTable routes) {
-    return group(context(routes));
+    return isRefused ? ALONE : group(context(routes));
+  }
+
+  @Override
+  protected final void runAlone() {
+    if (gathered == null) {
+      plan(this::gatherInstead);
+    } else {
+      takeNextPath(gathered);
+    }
+  }
+
+  private boolean gatherInstead(Failure failure, UsageObserver.ScriptUsage usage) {
+    ScriptContext context = context();
+    if (!failure.mayFitOneGroup()
+        || context.routes().groups().length == 1
+        || !mayEverTravel(context)) {
+      return false;
+    }
+    BitSet slots = usage.slots();
+    if (needsChannels()) {
+      slots.set(ChannelKind.SLOT);
+    }
+    int anchor = usage.latestSlot() < 0 ? slots.nextSetBit(0) : usage.latestSlot();
+    gathered = new GatheredRun(request.client(), failure, slots, anchor);
+    takeNextPath(gathered);
+    return true;
+  }
+
+  private void takeNextPath(GatheredRun run) {
+    run.advance();
+    switch (run.path()) {
+      case GATHER -> run.gather(areTogether -> gathered(run, areTogether));
+      case SLICES -> planSlices(run, () -> takeNextPath(run));
+      case ENTRY, NONE -> scripts.result(request).onError(run.failure());
+    }
+  }
+
+  private void gathered(GatheredRun run, boolean areTogether) {
+    if (areTogether) {
+      isRefused = false;
+      requeue();
+    } else {
+      scripts.result(request).onError(run.failure());
+    }
   }
 
   @Override
@@ -93,7 +166,10 @@ abstract class ScriptStep extends Step {
     Signal signal = Signal.of(from, offset, length);
     if (signal instanceof ScriptRefusal refusal) {
       if (!sent.refused(refusal, request.client().now())) {
-        fallBack();
+        isRefused = true;
+      }
+      if (gathered != null) {
+        gathered.refused(from, offset, length);
       }
       if (mayBeOvertaken && isFollowed()) { // A retry would run after the later steps.
         byte[] error = failure(Failure.of(OVERTAKEN)).reply();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class LockTimer implements Runnable {
-  /** A procedure may hold keys for so many times the deadline. */
+  /** A procedure may hold keys for so many times the deadline, as its error states. */
   private static final int DEADLINES_LOCKED_MAX = 12;
 
   /** The time for so many rounds of pieces, 2 GiB, does not count: one group would not need it. */
@@ -72,11 +72,7 @@ final class LockTimer implements Runnable {
     long deadline = loop.clusterClient().deadline();
     long now = loop.now();
     if (now - since > DEADLINES_LOCKED_MAX * deadline) {
-      attempt.fail(
-          Failure.of(
-              "ERR the script was stopped after holding its keys for "
-                  + DEADLINES_LOCKED_MAX
-                  + " times router.deadline; not executed"));
+      attempt.fail(Failure.LOCKED_TOO_LONG);
     } else if (now - progressedAt >= deadline / 2) {
       attempt.retry(
           0,

@@ -64,9 +64,18 @@
  * before the commit.
  *
  * <p>Rejected: moving the slots into one group instead of staging. A slot can be far larger than
- * the value, and the command would depend on the controller and on rebalancing. Only a script whose
- * own values outgrow the router's heap has no other way: {@code SlotGathering} pins the slots that
- * it has used, and their group runs it in slices.
+ * the value, and the command would depend on the controller and on rebalancing.
+ *
+ * <h2>Scripts that exceed a router's limits</h2>
+ *
+ * <p>A script whose own values outgrow the router's heap has no other way. Nor has one whose round
+ * trips take too long, or whose staged values exceed a group's limit on new data. {@code
+ * GatheredRun} has the controller lease its slots to one group, and sends it there as if the
+ * cluster had no other. A group's refusal lists the slots that it still lacks, so undeclared keys
+ * follow.
+ *
+ * <p>Rejected: pins. They are part of the cluster map, which bounds their number, and an operator
+ * may turn them off.
  *
  * <h2>When a group leaves a script to the router</h2>
  *

@@ -1,0 +1,84 @@
+package io.pontoon.node.controller;
+
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GatherRequest;
+import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.placement.GroupSize;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The slots that routers need in one group for a script. Each has a lease, which overrides the
+ * ring, its pins and a pause of rebalancing. Leases are not replicated: a waiting router repeats
+ * its request, so a new controller learns them. Times are monotonic nanoseconds.
+ */
+@NullMarked
+final class GatheredSlots {
+  /** The lease outlasts the router's wait, so that the next calls find the slots together. */
+  static final long LEASE_NANOS = 30_000_000_000L;
+
+  private record Lease(int group, long until) {}
+
+  private final SortedMap<Integer, Lease> bySlot = new TreeMap<>();
+
+  void clear() {
+    bySlot.clear();
+  }
+
+  /** Whether the slots hold at most as much as the largest group, by their groups' averages. */
+  static boolean fitOneGroup(GatherRequest request, ClusterMap map, IntToLongFunction groupBytes) {
+    Map<Integer, Integer> byOwner = new HashMap<>();
+    request.slots().stream().forEach(slot -> byOwner.merge(map.slots().of(slot), 1, Integer::sum));
+    long bytes = 0;
+    for (Map.Entry<Integer, Integer> each : byOwner.entrySet()) {
+      int owner = each.getKey();
+      bytes += groupBytes.applyAsLong(owner) * each.getValue() / map.slots().count(owner);
+    }
+    return bytes <= GroupSize.BYTES_MAX;
+  }
+
+  /**
+   * Leases the slots to one group, and returns whether that is new for any of them. Among existing
+   * leases the lowest group wins, so overlapping requests cannot move a slot back and forth.
+   */
+  boolean add(GatherRequest request, ClusterMap map, long now) {
+    IntStream leased =
+        request.slots().stream()
+            .mapToObj(bySlot::get)
+            .mapMultiToInt(
+                (lease, to) -> to.accept(lease == null ? GroupInfo.META : lease.group()));
+    IntStream others =
+        IntStream.concat(
+            IntStream.of(request.group()), map.groups().stream().mapToInt(GroupInfo::id));
+    int group =
+        IntStream.concat(leased.sorted(), others)
+            .filter(id -> takesSlots(map, id))
+            .findFirst()
+            .orElseThrow();
+    Lease lease = new Lease(group, now + LEASE_NANOS);
+    boolean isNew = false;
+    for (int slot : request.slots().stream().toArray()) {
+      Lease before = bySlot.put(slot, lease);
+      isNew |= before == null || before.group() != group;
+    }
+    return isNew;
+  }
+
+  /** Drops the leases that have ended, and returns the group of each remaining slot. */
+  SortedMap<Integer, Integer> targets(ClusterMap map, long now) {
+    bySlot.values().removeIf(lease -> now - lease.until() > 0 || !takesSlots(map, lease.group()));
+    SortedMap<Integer, Integer> targets = new TreeMap<>();
+    bySlot.forEach((slot, lease) -> targets.put(slot, lease.group()));
+    return targets;
+  }
+
+  private static boolean takesSlots(ClusterMap map, int id) {
+    GroupInfo group = map.group(id);
+    return id != GroupInfo.META && group != null && !group.isLeaving();
+  }
+}

@@ -116,6 +116,20 @@ public final class Journals {
     return openJournal.bytes();
   }
 
+  /** The part of {@link #suspendedBytes} that {@link #flush} has recorded. */
+  public long flushedBytes() {
+    return openJournal.flushedBytes();
+  }
+
+  /** Runs the removal of a database's keys. After {@link #resume}, that takes no heap for each. */
+  public void flush(Runnable removal) {
+    if (spansEntries()) {
+      openJournal.flush(removal);
+    } else {
+      removal.run();
+    }
+  }
+
   /** The size of the journal in use, which is the same on all replicas. */
   public long recordedBytes() {
     return isUndoable ? current.bytes() : 0;

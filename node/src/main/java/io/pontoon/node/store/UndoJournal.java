@@ -78,6 +78,11 @@ final class UndoJournal {
 
   private final boolean spansEntries;
 
+  /** The part of {@link #bytes} that flushes have written. */
+  private long flushedBytes;
+
+  private boolean isFlushing;
+
   UndoJournal(boolean spansEntries, JournalLog.Overflow overflow) {
     this.log = new JournalLog(overflow);
     this.spansEntries = spansEntries;
@@ -91,6 +96,25 @@ final class UndoJournal {
   /** Two databases are about to be swapped. */
   void swapping(DatabaseMap before) {
     databases = databases == null ? before : databases;
+  }
+
+  /**
+   * Runs the removal of many keys. Their records stay out of {@link #known}, which would outgrow
+   * the heap. A key that is made again then gets a second record, which is undone first.
+   */
+  void flush(Runnable removal) {
+    long before = bytes();
+    isFlushing = true;
+    try {
+      removal.run();
+    } finally {
+      isFlushing = false;
+      flushedBytes += bytes() - before;
+    }
+  }
+
+  long flushedBytes() {
+    return flushedBytes;
   }
 
   /** An entry is about to be changed or removed. */
@@ -210,6 +234,9 @@ final class UndoJournal {
   }
 
   private void remember(int place, long record) {
+    if (isFlushing && known[place] == 0) {
+      return;
+    }
     entries += known[place] == 0 ? 1 : 0;
     known[place] = record;
     if (2 * entries <= known.length) {
@@ -284,6 +311,7 @@ final class UndoJournal {
     held.release();
     end = 0;
     omittedBytes = 0;
+    flushedBytes = 0;
     last = 0;
     entries = 0;
     if (known.length == TABLE_LENGTH) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.node.store.index.Digest;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UndoJournalTest {
@@ -38,6 +40,34 @@ class UndoJournalTest {
   @Test
   void itsSizeDoesNotDependOnTheLengthOfAString() {
     assertEquals(journalBytes(1 << 10, 7), journalBytes(12 << 20, 7));
+  }
+
+  /** Some keys have a record before the flush, and some are made again after it. */
+  @Test
+  void aFlushIsCountedApartAndUndone() {
+    try (Keyspace keyspace = new Keyspace()) {
+      byte[] value = new byte[1_000];
+      List<byte[]> keys =
+          IntStream.range(0, 100).mapToObj(i -> new byte[] {'k', (byte) i}).toList();
+      keys.forEach(key -> keyspace.putString(key, 0, 2, value, 0, 1_000, Keyspace.NO_EXPIRY));
+      Digest before = keyspace.digest();
+      Journals journals = keyspace.journals();
+      journals.resume();
+      for (int round = 0; round < 2; round++) {
+        keyspace.writeValue(keyspace.find(keys.getFirst(), 0, 2, 0), 5, ONE, 0, 1);
+        journals.flush(() -> keys.forEach(key -> keyspace.remove(key, 0, 2)));
+        for (byte[] key : keys.subList(0, 3)) {
+          keyspace.putString(key, 0, 2, value, 0, 700, Keyspace.NO_EXPIRY);
+        }
+      }
+      journals.suspend();
+      assertTrue(journals.flushedBytes() > 100_000);
+      assertTrue(journals.suspendedBytes() - journals.flushedBytes() < 1_000);
+      journals.endSuspended(false);
+      assertEquals(0, journals.flushedBytes());
+      assertEquals(before, keyspace.digest());
+      KeyspaceChecks.assertSound(keyspace);
+    }
   }
 
   @Test

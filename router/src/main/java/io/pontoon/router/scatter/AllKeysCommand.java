@@ -3,6 +3,7 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
@@ -60,7 +61,15 @@ record AllKeysCommand(
   }
 
   boolean isFlush() {
-    return spec.isWrite() && spec.across() != Across.SWAP;
+    return FlushSyntax.isFlush(spec);
+  }
+
+  /** A bit for each database that it empties. */
+  int flushedDatabases() {
+    if (!isFlush() || !FlushSyntax.isValid(requests.getFirst().args())) {
+      return 0;
+    }
+    return spec.name().equals("flushall") ? -1 : 1 << (flags >>> CommandCodec.DATABASE_SHIFT);
   }
 
   boolean isScan() {

@@ -93,14 +93,21 @@ public record FetchedValues(TransactionParts parts) {
     int end = ReplyScan.after(evaluated, reply);
     boolean ofAllKeys = !parts.ofAllKeys.isEmpty();
     SortedMap<ByteBuffer, ByteBuffer> fetched = values();
-    SortedMap<ByteBuffer, ByteBuffer> changed = ofAllKeys ? fetched : new TreeMap<>();
+    SortedMap<ByteBuffer, ByteBuffer> changed = new TreeMap<>();
+    if (ofAllKeys) {
+      changed.putAll(fetched);
+      changed.keySet().removeIf(key -> !parts.isReachedByAllKeys(key));
+    }
     List<ByteBuffer> words = ReplyScan.strings(evaluated, end);
     for (int i = 0; i < words.size(); i += 2) {
       changed.put(words.get(i), assigned(fetched.get(words.get(i)), words.get(i + 1)));
     }
     parts.clearCommands();
     if (ofAllKeys) {
-      changed.values().removeIf(value -> !value.hasRemaining());
+      changed
+          .entrySet()
+          .removeIf(
+              each -> !each.getValue().hasRemaining() && parts.isReachedByAllKeys(each.getKey()));
       addOfOtherKeys(assign);
     }
     changed.forEach((key, value) -> addByKey(assign, args(List.of(key, value))));
@@ -147,15 +154,16 @@ public record FetchedValues(TransactionParts parts) {
   /**
    * Adds the commands on all keys, such as DBSIZE, to the parts. These commands have already been
    * executed on the fetched keys, so each group must execute them only on its other keys. The
-   * fetched keys are therefore removed first. Only SCAN runs before that removal, because SCAN must
-   * find every key that exists throughout the scan.
+   * fetched keys that they reach are therefore removed first. Only SCAN runs before that removal,
+   * because SCAN must find every key that exists throughout the scan.
    */
   private void addOfOtherKeys(CommandSpec assign) {
     parts.changes = true;
     parts.ofAllKeys.stream().filter(AllKeysCommand::isScan).forEach(parts::addOfAllKeys);
     for (Part part : parts.parts()) {
-      part.keys.forEach(
-          key -> parts.only(assign, args(List.of(key, ByteBuffer.allocate(0))), part));
+      part.keys.stream()
+          .filter(parts::isReachedByAllKeys)
+          .forEach(key -> parts.only(assign, args(List.of(key, ByteBuffer.allocate(0))), part));
     }
     parts.ofAllKeys.stream().filter(each -> !each.isScan()).forEach(parts::addOfAllKeys);
   }

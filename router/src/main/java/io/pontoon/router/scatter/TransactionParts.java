@@ -59,6 +59,12 @@ public final class TransactionParts {
   private boolean writes;
   private boolean writesStreams;
 
+  /** A bit for each database that a command empties. */
+  private int flushedDatabases;
+
+  /** Whether a command on all keys is not a flush. */
+  private boolean usesAllKeys;
+
   /** Whether a MULTI block has an XREADGROUP over several groups. */
   private boolean mayFailInPart;
 
@@ -146,6 +152,8 @@ public final class TransactionParts {
     if (spec.isOfAllKeys()) {
       AllKeysCommand command = AllKeysCommand.of(place, spec, flags, args, table, groups);
       ofAllKeys.add(command);
+      flushedDatabases |= command.flushedDatabases();
+      usesAllKeys |= !command.isFlush();
       addOfAllKeys(command);
       return 0;
     }
@@ -288,12 +296,40 @@ public final class TransactionParts {
   /**
    * Whether only a plan gives the results of one group. An XREADGROUP in a block may fail in just
    * one of its groups. Fetched values are assigned again, which fails the watches of keys that only
-   * a command on all keys or a consumer group has used. A plan cannot flush a large group.
+   * a command on all keys or a consumer group has used.
    */
   public boolean needsPlan() {
     return (mayFailInPart || carriesData && (writesStreams || !ofAllKeys.isEmpty()))
         && clusterVersion() >= ClusterVersion.LOCKED_TRIALS
-        && ofAllKeys.stream().noneMatch(AllKeysCommand::isFlush);
+        && (mayFailInPart || !flushesWithoutPlan());
+  }
+
+  /**
+   * Whether the block has a flush, and fetching its values gives the results of one group. A plan
+   * is then avoided, since it must copy the flushed keys so that it can be undone.
+   */
+  private boolean flushesWithoutPlan() {
+    if (ofAllKeys.stream().noneMatch(AllKeysCommand::isFlush)) {
+      return false;
+    }
+    if (!usesAllKeys && !writesStreams) {
+      return true;
+    }
+    // A flush fails the watches of its keys anyway.
+    return ofAllKeys.stream()
+            .map(each -> each.spec().across())
+            .noneMatch(across -> across == Across.RANDOM_KEY || across == Across.SWAP)
+        && parts.values().stream().flatMap(part -> part.keys.stream()).allMatch(this::isFlushed);
+  }
+
+  private boolean isFlushed(ByteBuffer key) {
+    return (flushedDatabases & (1 << Database.of(key.array(), key.arrayOffset(), key.limit())))
+        != 0;
+  }
+
+  /** Whether a command on all keys may see or change this key. */
+  boolean isReachedByAllKeys(ByteBuffer key) {
+    return usesAllKeys || isFlushed(key);
   }
 
   /** Null while keyspace events are off. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class OpenTransaction implements Transactions.Open {
-  /** The limit on the transaction's new data, and also on its undo journal. */
+  /** The limit on the transaction's new data, and also on its undo journal without flushes. */
   private static final long BYTES_MAX = 1 << 30;
 
   /**
@@ -141,7 +141,8 @@ final class OpenTransaction implements Transactions.Open {
   }
 
   private @Nullable String exceededLimit(Execution x, GrowthRoom room) {
-    if (grown > BYTES_MAX || x.keyspace.journals().suspendedBytes() > BYTES_MAX) {
+    long replaced = x.keyspace.journals().suspendedBytes() - x.keyspace.journals().flushedBytes();
+    if (grown > BYTES_MAX || replaced > BYTES_MAX) {
       return CommandErrors.SCRIPT_WRITES;
     }
     if (notices.size() > NOTICES_MAX) {

@@ -64,7 +64,7 @@ public final class DatabaseCommands {
     byte[] catalog = catalog(x, CATALOG);
     byte[] search = catalog(x, SEARCH);
     if (x.keyspace.journals().isUndoable()) {
-      removeEach(x, x.scratch::addFound);
+      x.keyspace.journals().flush(() -> removeEach(x, x.scratch::addFound));
     } else {
       count(x, x.keyspace.size());
       x.keyspace.clear();
@@ -131,7 +131,7 @@ public final class DatabaseCommands {
       return;
     }
     x.changes.removingAll(true);
-    removeEach(x, entry -> addOwn(x, entry));
+    x.keyspace.journals().flush(() -> removeEach(x, entry -> addOwn(x, entry)));
     x.reply.ok();
   }
 

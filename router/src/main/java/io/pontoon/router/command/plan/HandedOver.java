@@ -9,6 +9,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
+import io.pontoon.router.scatter.FlushSyntax;
 import io.pontoon.router.transaction.NumberedWrite;
 import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
@@ -81,6 +82,9 @@ public final class HandedOver implements TransactionCoordinator.Planning {
   private static Procedure step(KnownCommands.Command command) {
     if (!isWhole(command)) {
       return CommandPlanner.failing(CommandErrors.wrongArity(command.spec()));
+    }
+    if (FlushSyntax.isFlush(command.spec()) && !FlushSyntax.isValid(command.args())) {
+      return CommandPlanner.failing("ERR syntax error");
     }
     return (planner, then) ->
         planner.call(

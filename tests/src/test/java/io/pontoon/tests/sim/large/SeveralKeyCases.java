@@ -64,9 +64,6 @@ public final class SeveralKeyCases {
     }
 
     boolean suits(CommandSpec row) {
-      if (this == MULTI_AFTER_FLUSH && row.changesReadKeys()) {
-        return false; // It can fail in part, as differences.md says.
-      }
       return row.isWrite() ? this != RELAXED : this != NUMBERED;
     }
   }

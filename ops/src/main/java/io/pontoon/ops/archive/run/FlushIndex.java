@@ -28,8 +28,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds FLUSHALL, FLUSHDB and SWAPDB in log entries, except inside scripts. Such a command is a
- * transaction that locks all keys of all groups. In each group, one entry comes just before the
+ * Finds FLUSHALL, FLUSHDB and SWAPDB in log entries, also among planned commands. Such a command is
+ * a transaction that locks all keys of all groups. In each group, one entry comes just before the
  * transaction's commit. Together, these entries form a consistent cut, from which the state before
  * the command can be restored.
  */
@@ -95,7 +95,7 @@ final class FlushIndex {
       }
       if (!compound.isPart(spec)) {
         onDirect(entry, at, command);
-      } else if (!compound.isInPlace(spec, args) && !compound.isPlanned(args)) {
+      } else {
         onPart(PartHeader.read(args), entry.group(), command);
       }
     }

@@ -162,22 +162,4 @@ final class Scaling {
       }
     }
   }
-
-  static void groups(Run run) throws Exception {
-    try (Cluster cluster = start(run, 3, 6);
-        RespConnection connection = RespConnection.open(cluster.port)) {
-      int keys = run.scaled(50_000);
-      Writer.fill(run, cluster.port, keys, Writer.LARGE);
-      double began = Run.seconds();
-      connection.call("SHARDS", "ADD", "18");
-      Run.await(SETTLE_SECONDS, 250, () -> status(cluster, "state").equals("balanced"));
-      double seconds = Run.seconds() - began;
-      long found = connection.call("DBSIZE").number();
-      run.report(
-          "6 → 24 groups with %d MB".formatted((long) keys * Writer.LARGE / 1_000_000),
-          "%.0f s; %d of %d keys".formatted(seconds, found, keys),
-          "60 s",
-          seconds <= 60 && found == keys);
-    }
-  }
 }

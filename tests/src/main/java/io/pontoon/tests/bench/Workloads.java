@@ -43,14 +43,12 @@ final class Workloads {
               "archive-memory",
               "the archiver's memory with 200 MB and with 2 GB",
               Archiving::memory),
-          size("add-nodes", "from three nodes to nine and back under load", Scaling::nodes),
-          size("add-groups", "from 6 groups to 24", Scaling::groups));
+          size("add-nodes", "from three nodes to nine and back under load", Scaling::nodes));
 
   private static final List<Workload> SINGLE =
       List.of(
           Figures.WORKLOAD,
           StageCosts.WORKLOAD,
-          Scripts.WORKLOAD,
           Fragmentation.WORKLOAD,
           Search.WORKLOAD,
           Import.WORKLOAD,
@@ -60,7 +58,6 @@ final class Workloads {
           NetworkFaults.WORKLOAD,
           Zones.WORKLOAD,
           ZonePipeline.WORKLOAD,
-          Transactions.WORKLOAD,
           LaneWork.WORKLOAD,
           LaneWaits.WORKLOAD);
 

@@ -8,11 +8,14 @@ import io.pontoon.tests.bench.harness.RedisBenchmark;
 import io.pontoon.tests.bench.harness.Run;
 import io.pontoon.tests.bench.harness.Sample;
 import io.pontoon.tests.bench.harness.Workload;
+import io.pontoon.tests.harness.Places;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -48,6 +51,22 @@ class DriverTest {
       for (String option : workload.defaults().keySet()) {
         assertTrue(printed.toString().contains("--" + option), printed::toString);
       }
+    }
+  }
+
+  @Test
+  void everyWorkloadFeedsTheManualARecipeOrATest() throws IOException {
+    Path root = Places.launcher().getParent().getParent();
+    StringBuilder commands = new StringBuilder();
+    for (String file : List.of("ops/bench/manual.sh", "tests/README.md", "CONTRIBUTING.md")) {
+      commands.append(Files.readString(root.resolve(file)));
+    }
+    for (Workload workload : Workloads.ALL) {
+      String name = workload.name();
+      Pattern use = Pattern.compile("ops/bench/(run |size\\.sh [a-z -]*)?" + name + "(?![a-z-])");
+      assertTrue(
+          ProductionSizeTest.WORKLOADS.contains(name) || use.matcher(commands).find(),
+          () -> "nothing uses the workload " + name);
     }
   }
 

@@ -66,10 +66,7 @@ public final class Sample {
     return errors == 0 ? "" : " (" + firstError + ")";
   }
 
-  /**
-   * Repeated measurements by name. Rates and latencies are medians over the rounds; counts are
-   * sums.
-   */
+  /** Repeated measurements by name. Latencies are medians over the rounds; counts are sums. */
   public static final class Rounds {
     private final Map<String, List<Sample>> samples = new HashMap<>();
 
@@ -79,10 +76,6 @@ public final class Sample {
 
     private List<Sample> of(String name) {
       return Objects.requireNonNull(samples.get(name), name);
-    }
-
-    public double rate(String name) {
-      return Run.median(of(name), Sample::rate);
     }
 
     public double millis(String name, double share) {

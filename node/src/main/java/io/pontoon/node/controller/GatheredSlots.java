@@ -6,6 +6,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.placement.GroupSize;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
@@ -24,7 +25,7 @@ final class GatheredSlots {
 
   private record Lease(int group, long until) {}
 
-  private final SortedMap<Integer, Lease> bySlot = new TreeMap<>();
+  private final NavigableMap<Integer, Lease> bySlot = new TreeMap<>();
 
   void clear() {
     bySlot.clear();

@@ -70,14 +70,15 @@ final class ContentionTest extends Scenario {
   void aScriptWhoseKeysAreNewEachTime(int groups) {
     begin(groups);
     String script =
-        "EVAL local\tn=redis.call('GET',KEYS[1])redis.call('GET',KEYS[2])"
-            + "for\ti=1,3\tdo\tn=redis.call('INCR',ARGV[1]..n..i)+n\tend"
-            + "\treturn(redis.call('SET',KEYS[2],n)) 2 %s %s {%2$s}";
+        ("EVAL local\tn=redis.call('GET',KEYS[1])redis.call('GET',KEYS[2])"
+                + "for\ti=1,3\tdo\tn=redis.call('INCR',ARGV[1]..n..i)+n\tend"
+                + "\treturn(redis.call('SET',KEYS[2],n)) 2 %s %s {%2$s}")
+            .formatted(first, last);
     check("SET " + first + " 0", "+OK");
     assertEquals(
         "+OK",
         disturbed(
-            script.formatted(first, last),
+            script,
             step -> {
               ask(router(2), "INCR " + first, null);
               for (int n = Math.max(0, step - 30); n <= step; n++) {

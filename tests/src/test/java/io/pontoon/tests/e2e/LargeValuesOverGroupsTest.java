@@ -57,6 +57,8 @@ final class LargeValuesOverGroupsTest {
     cluster.awaitWritable();
     try (RespConnection client = cluster.connect()) {
       client.ask("CONFIG", "SET", "auto-shards", "no");
+      // The harness's own keys expire at another time in each cluster, which DBSIZE would show.
+      client.ask("FLUSHALL");
     }
     return cluster;
   }

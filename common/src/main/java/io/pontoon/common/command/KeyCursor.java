@@ -40,6 +40,11 @@ public final class KeyCursor {
     step = 0;
   }
 
+  /** Drops the arguments, which may be large, so that a long-lived cursor does not keep them. */
+  public void forget() {
+    args = null;
+  }
+
   /** Goes on to the next key; returns false when there is none. */
   public boolean next() {
     at += step;

@@ -25,6 +25,7 @@ final class CommonPrefix {
     for (keys.reset(spec, args); (first == null || length > 0) && keys.next(); ) {
       add(args.bytes(keys.index()));
     }
+    keys.forget();
     return this;
   }
 
@@ -35,8 +36,8 @@ final class CommonPrefix {
   void add(byte[] key) {
     byte[] subject = PrefixRules.subject(key);
     if (first == null) {
-      first = subject;
       length = Math.min(subject.length, PrefixRules.LENGTH_MAX);
+      first = Arrays.copyOf(subject, length);
     }
     int differs = Arrays.mismatch(first, 0, length, subject, 0, subject.length);
     length = rules.ruleOf(key) != null ? 0 : differs < 0 ? length : differs;

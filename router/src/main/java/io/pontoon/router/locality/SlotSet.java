@@ -29,6 +29,7 @@ final class SlotSet {
     for (keys.reset(spec, args); !overflow && keys.next(); ) {
       add(keys.slot(rules));
     }
+    keys.forget();
   }
 
   void add(int slot) {

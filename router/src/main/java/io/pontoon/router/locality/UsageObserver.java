@@ -125,6 +125,7 @@ public final class UsageObserver {
           latestSlot = keys.slot(cluster.table().rules());
           more.set(latestSlot);
         }
+        keys.forget();
       }
       if (isSampled) {
         prefix.addKeys(spec, args);

@@ -59,6 +59,11 @@ public final class Invocation {
     return Math.max(SLICED_MEMORY, entryMemory(CommandCodec.sizeBound(args)));
   }
 
+  /** The size of the client's command, in bytes. */
+  public int bytes() {
+    return CommandCodec.sizeBound(args);
+  }
+
   /** The number of its keys and arguments. */
   public int words() {
     return args.count() - firstKey;

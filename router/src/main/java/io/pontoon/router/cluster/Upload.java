@@ -152,7 +152,7 @@ final class Upload {
 
   /** Tells the group to free the pieces. If this request is lost, they expire after a while. */
   private void drop() {
-    link.add(DROP, 0, true, null, numbers(id), new Dropped(), cluster.now());
+    new Drop(cluster, link, id).send();
   }
 
   /** The group's reply to a piece: how many bytes it has, or -1. */
@@ -245,7 +245,12 @@ final class Upload {
     }
   }
 
-  private final class Dropped implements ReplySink {
+  /** The request has no reference to the upload, whose heap is given back before the reply. */
+  private record Drop(ClusterClient cluster, GroupLink link, long id) implements ReplySink {
+    void send() {
+      link.add(DROP, 0, true, null, numbers(id), this, cluster.now());
+    }
+
     @Override
     public void onReply(byte[] from, int offset, int length) {
       // nobody waits for the reply to the drop request
@@ -258,7 +263,7 @@ final class Upload {
 
     @Override
     public void onMoved() {
-      drop();
+      send();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.pontoon.router.request;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyReach;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -212,19 +213,26 @@ public final class CachedReads {
     /** With more writes than this, all cached replies are removed. */
     private static final int KEPT_MAX = 256;
 
+    /** The same happens with more bytes than this, because the copies include the values. */
+    private static final int KEPT_BYTES_MAX = 256 << 10;
+
     private record Write(CommandSpec spec, Args args) {}
 
     private final List<Write> writes = new ArrayList<>(0);
+    private long bytes;
 
     public void add(CommandSpec spec, Args args) {
       if (spec.isWrite() && near.isUsed() && writes.size() <= KEPT_MAX) {
-        writes.add(new Write(spec, args.copy()));
+        bytes += CommandCodec.sizeBound(args);
+        if (bytes <= KEPT_BYTES_MAX) {
+          writes.add(new Write(spec, args.copy()));
+        }
       }
     }
 
     /** They are committed: removes the cached replies for their keys. */
     public void committed() {
-      if (writes.size() > KEPT_MAX) {
+      if (writes.size() > KEPT_MAX || bytes > KEPT_BYTES_MAX) {
         near.outdateAll();
       } else {
         writes.forEach(write -> wrote(write.spec, write.args));

@@ -16,6 +16,9 @@ import java.util.function.BiConsumer;
 public final class CommandList {
   private static final int SHARED_FROM = 4 << 20;
 
+  /** The room behind a large command for what {@link #write} appends, which would double it. */
+  private static final int SPARE_BYTES = 64 << 10;
+
   /** One after the other as {@link CommandCodec} writes them. */
   private ByteWriter bytes = new ByteWriter(0);
 
@@ -80,7 +83,8 @@ public final class CommandList {
       return false;
     }
     unshare();
-    int at = bytes.extend(CommandCodec.sizeBound(args));
+    int size = CommandCodec.sizeBound(args);
+    int at = bytes.extend(size > SPARE_BYTES * 16 ? size + SPARE_BYTES : size);
     int end = CommandCodec.write(bytes.array(), at, spec.id(), flags, args);
     bytes.truncate(end);
     endCommand();

@@ -398,12 +398,36 @@ public final class ScriptProcedure implements Procedure {
         stored = ScanCursor.withCount(stored, Math.min(SCAN_COUNT_MAX, 4 * scans * scans));
       }
       caller.uses(spec, stored);
+      if (!holdCopies(spec, stored)) {
+        return;
+      }
       planner.call(
           spec,
           flags,
           stored,
           script.isResultUsed(),
           keyspace == null ? this::reply : reply -> reply(keyspace.shown(spec, reply)));
+    }
+
+    /** Reserves heap for a large call until its reply. Returns false if the run is given up. */
+    private boolean holdCopies(CommandSpec spec, Args args) {
+      long heap = CallHeap.of(spec, args);
+      if (heap == 0) {
+        return true;
+      }
+      long ofCommand = CallHeap.reservedFor(invocation);
+      long more = heap - CallHeap.spareOf(ofCommand);
+      if (more <= 0) {
+        return true;
+      } else if (!planner.couldHold(ofCommand + more)) {
+        planner.exceeded(planner.tooMuch(ofCommand + more));
+      } else if (planner.tryReserve(more)) {
+        return true;
+      } else {
+        isLarge = true;
+        waitForMemory(planner);
+      }
+      return false;
     }
 
     /** WAIT and WAITAOF do not block, and no replica has a script's writes before it ends. */

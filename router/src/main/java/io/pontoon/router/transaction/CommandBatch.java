@@ -1,6 +1,8 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.scatter.TransactionParts;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +14,12 @@ import org.jspecify.annotations.NullMarked;
 final class CommandBatch implements Runnable {
   static final Failure TIMED_OUT =
       Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
+
+  /** The heap for each key of a block whose values are fetched or staged, about. */
+  private static final long FETCHED_KEY_HEAP = 1536;
+
+  /** The same for a block that is planned. */
+  private static final long PLANNED_KEY_HEAP = 640;
 
   private final Endings endings;
   final TransactionBatch<ClientTransaction> batch;
@@ -48,6 +56,8 @@ final class CommandBatch implements Runnable {
     }
     if (batch.members().size() > 1 && (parts.carriesData() || parts.needsPlan() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
+    } else if (hasTooManyKeysToFetch(parts)) {
+      planManyKeys(parts.keys().size());
     } else if (parts.needsPlan()) {
       handOver();
     } else {
@@ -55,13 +65,40 @@ final class CommandBatch implements Runnable {
     }
   }
 
+  /** A transfer tracks all keys of a block at once, whereas a plan sends its calls in chunks. */
+  private boolean hasTooManyKeysToFetch(TransactionParts parts) {
+    return parts.carriesData()
+        && batch.first().isExec()
+        && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
+        && !limits().couldTake(FETCHED_KEY_HEAP * parts.keys().size());
+  }
+
+  /** The plan begins in a later turn, when no caller on the stack still holds the parts. */
+  private void planManyKeys(int keys) {
+    if (limits().couldTake(PLANNED_KEY_HEAP * keys)) {
+      endings.context().loop.later(0, releaseForPlan());
+    } else {
+      batch.fail(limits().failure(PLANNED_KEY_HEAP * keys));
+    }
+  }
+
+  private LargeLimits limits() {
+    return endings.context().loop.clusterClient().large();
+  }
+
   /** Has the batch's only transaction planned instead. None of its attempts has had an effect. */
   void handOver() {
+    releaseForPlan().run();
+  }
+
+  /** Ends the batch, and returns the action that begins the plan. */
+  private Runnable releaseForPlan() {
     ClientTransaction only = batch.first();
     batch.release();
-    Objects.requireNonNull(endings.context().planning)
-        .plan(
-            new TransactionCoordinator.Command(only.session, only.spec, only.command, only.sink),
-            only.numbered);
+    var planning = Objects.requireNonNull(endings.context().planning);
+    var command =
+        new TransactionCoordinator.Command(only.session, only.spec, only.command, only.sink);
+    NumberedWrite numbered = only.numbered;
+    return () -> planning.plan(command, numbered);
   }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.TestCluster;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -84,6 +86,85 @@ class SmallHeapTest {
       }
       cluster.assertNoDeaths();
     }
+  }
+
+  /** The value fits Lua's memory in the router, but the copies for planning a call may not. */
+  @Test
+  void aScriptOverGroupsPassesLargeArgumentsToItsCalls() {
+    List<String> calls =
+        List.of(
+            "redis.call('DEL', v, 'a', 'b')",
+            "redis.call('SET', 'a', v)",
+            "redis.call('MSET', 'a', v, 'b', v, 'c', v)");
+    try (TestCluster cluster = TestCluster.configured(1, 2, "--set=placement.pins=manual")) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(192, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        for (String call : calls) {
+          for (int length : List.of(9 << 20, 14 << 20)) {
+            String script = "local v = string.rep('x', ARGV[1]) " + call + " return #v";
+            assertEquals(
+                length, client.ask("EVAL", script, "0", Integer.toString(length)).number());
+          }
+        }
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  /** The router notes a script's writes for its near cache, and must not keep their values. */
+  @Test
+  void aScriptOverGroupsWritesMoreThanTheHeapBesideTheNearCache() {
+    String script =
+        "local v = string.rep('x', 700000) for i = 1, 200 do redis.call('SET', 'k' .. i % 8, v) end"
+            + " return #v";
+    try (TestCluster cluster = TestCluster.configured(1, 2, "--set=placement.pins=manual")) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(128, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        client.ask("SET", "k1", "old");
+        client.ask("CONSISTENCY", "ANY", "MAXLAG", "60000");
+        assertEquals(3, client.ask("STRLEN", "k1").number());
+        assertEquals(700_000, client.ask("EVAL", script, "0").number());
+        assertEquals(700_000, client.ask("STRLEN", "k1").number());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  @Test
+  void aBlockWithManyKeysCopiesAValueBetweenGroups() {
+    int keys = 100_000;
+    try (TestCluster cluster = TestCluster.configured(1, 2, "--set=placement.pins=manual")) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(128, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        String source = keyApartFromLarge(client);
+        client.ask("SET", source, "value");
+        String refusal = renameAfterWrites(client, source, 3 * keys / 2).text();
+        assertTrue(refusal.contains("raise the router's -Xmx"), refusal);
+        renameAfterWrites(client, source, keys);
+        assertEquals("value", client.ask("GET", "large").text());
+        assertEquals(keys + 1, client.ask("DBSIZE").number());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  private static Reply renameAfterWrites(RespConnection client, String source, int keys) {
+    client.ask("MULTI");
+    for (int first = 0; first < keys; first += 100) {
+      List<String> words = new ArrayList<>(List.of("MSET"));
+      for (int i = first; i < first + 100; i++) {
+        Collections.addAll(words, "n" + i, "1");
+      }
+      client.ask(words.toArray(String[]::new));
+    }
+    client.ask("RENAME", source, "large");
+    return client.call("EXEC");
   }
 
   /** The router has less heap than the value, so the script's slots must move into one group. */

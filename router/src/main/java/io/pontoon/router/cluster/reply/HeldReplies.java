@@ -102,6 +102,16 @@ public final class HeldReplies {
     return null;
   }
 
+  /** Like {@link #resize}, for large arrays that must not be parked. Returns whether they fit. */
+  public boolean reserveMore(long more) {
+    long total = heap + more;
+    boolean fits = isReleased || total <= reserved || reserve(total);
+    if (fits) {
+      use(total);
+    }
+    return fits;
+  }
+
   private boolean mayGrowTo(long total) {
     boolean prefersReserving = !awaitsParts && total - reserved > RESERVED_FROM;
     return limits.couldTake(total)

@@ -274,9 +274,13 @@ final class LockedCalls {
       then.run();
       return;
     }
+    // A trial carries its key twice, so a long key would not fit. A trial without calls also works.
     byte[] key = calls.getFirst().keys.getFirst().array();
-    Call exists = new Call(group, rows.table().find("exists"), 0, Args.of(List.of(key)), 0);
-    attempt.trial(group, List.of(exists), false, _ -> then.run());
+    List<Call> probe =
+        key.length > wholeMax / 4
+            ? List.of()
+            : List.of(new Call(group, rows.table().find("exists"), 0, Args.of(List.of(key)), 0));
+    attempt.trial(group, probe, false, _ -> then.run());
   }
 
   /** Executes the writes among these tried calls. Reads need no check, as their keys are locked. */

@@ -469,9 +469,19 @@ public final class Planner {
     return attempt.account().resize(heldBytes() + more) == null;
   }
 
+  /** As {@link #tryHold}, without the further room that replies get which have arrived already. */
+  public boolean tryReserve(long more) {
+    return attempt.account().reserveMore(more);
+  }
+
   /** Whether {@link #tryHold} would succeed in an idle router. */
   public boolean couldHold(long more) {
     return context.loop.clusterClient().large().couldTake(heldBytes() + more);
+  }
+
+  /** The failure for a run that needs so much more heap, although it never {@link #couldHold}. */
+  public Failure tooMuch(long more) {
+    return context.loop.clusterClient().large().failure(heldBytes() + more);
   }
 
   /** Whether the router could hold so many more bytes for the run now. */

@@ -25,8 +25,12 @@ final class CallHeap {
 
   private CallHeap() {}
 
-  /** The heap for this call; 0 if the call is small. */
-  static long of(CommandSpec spec, Args args) {
+  /**
+   * The heap for this call; 0 if the call is small.
+   *
+   * @param isRenamed whether the call is copied to give its keys the names that nodes know
+   */
+  static long of(CommandSpec spec, Args args, boolean isRenamed) {
     long bytes = CommandCodec.sizeBound(args);
     if (bytes <= UNCOUNTED_MAX) {
       return 0;
@@ -37,7 +41,8 @@ final class CallHeap {
     for (cursor.reset(spec, args); cursor.next(); keys++) {
       keyBytes += args.length(cursor.index());
     }
-    return bytes * (keys > 1 ? COPIES_IF_SPLIT : COPIES) + keyBytes * FURTHER_KEY_COPIES;
+    int copies = (keys > 1 ? COPIES_IF_SPLIT : COPIES) + (isRenamed ? 1 : 0);
+    return bytes * copies + keyBytes * FURTHER_KEY_COPIES;
   }
 
   /** The heap that was reserved for the client's command when it arrived, if it is large. */
@@ -45,8 +50,8 @@ final class CallHeap {
     return (long) LargeLimits.COPIES * invocation.bytes();
   }
 
-  /** The part of that heap which calls may use, because the command itself needs only one copy. */
+  /** The part of that heap which calls may use. The command and its Lua arguments need the rest. */
   static long spareOf(long reserved) {
-    return reserved - reserved / LargeLimits.COPIES;
+    return reserved / LargeLimits.COPIES;
   }
 }

@@ -393,14 +393,14 @@ public final class ScriptProcedure implements Procedure {
         caller.reads(spec, args);
       }
       PrivateKeyspace keyspace = PrivateKeyspace.of(caller.permissions());
+      if (!holdCopies(CallHeap.of(spec, args, keyspace != null || database != 0))) {
+        return;
+      }
       Args stored = stored(spec, args);
       if (spec.across() == Across.SCAN && ++scans > SCANS_AS_GIVEN) {
         stored = ScanCursor.withCount(stored, Math.min(SCAN_COUNT_MAX, 4 * scans * scans));
       }
       caller.uses(spec, stored);
-      if (!holdCopies(spec, stored)) {
-        return;
-      }
       planner.call(
           spec,
           flags,
@@ -410,8 +410,7 @@ public final class ScriptProcedure implements Procedure {
     }
 
     /** Reserves heap for a large call until its reply. Returns false if the run is given up. */
-    private boolean holdCopies(CommandSpec spec, Args args) {
-      long heap = CallHeap.of(spec, args);
+    private boolean holdCopies(long heap) {
       if (heap == 0) {
         return true;
       }

@@ -108,6 +108,12 @@ class SmallHeapTest {
                 length, client.ask("EVAL", script, "0", Integer.toString(length)).number());
           }
         }
+        // No group runs the scripts of a private keyspace, and its calls are copied once more.
+        client.ask("ACL", "SETUSER", "ann", "on", ">pw", "keyspace=ann", "~*", "+@all");
+        client.ask("AUTH", "ann", "pw");
+        String copy = "redis.call('SET', 'a', string.rep('x', 15 * 2^20))";
+        String refusal = client.call("EVAL", copy, "0").text();
+        assertTrue(refusal.contains("raise the router's -Xmx"), refusal);
       }
       cluster.assertNoDeaths();
     }

@@ -40,7 +40,10 @@ public final class KeyCursor {
     step = 0;
   }
 
-  /** Drops the arguments, which may be large, so that a long-lived cursor does not keep them. */
+  /**
+   * Drops the arguments, which may be large, so that a long-lived cursor does not keep them. Only a
+   * caller that stops before the last key needs this.
+   */
   public void forget() {
     args = null;
   }
@@ -50,6 +53,7 @@ public final class KeyCursor {
     at += step;
     while (at > last) {
       if (following == command.keySpecs().size()) {
+        forget();
         return false;
       }
       begin(command.keySpecs().get(following++));

@@ -29,6 +29,7 @@ final class KeyGroups {
     int group = routes.groupOf(keys);
     while (keys.next()) {
       if (routes.groupOf(keys) != group) {
+        keys.forget();
         return SEVERAL;
       }
     }
@@ -47,6 +48,7 @@ final class KeyGroups {
   boolean anyHeld(CommandSpec spec, Args args, SlotBarrier barrier, RouteTable routes) {
     for (keys.reset(spec, args); keys.next(); ) {
       if (barrier.isHeld(keys.slot(routes.rules()))) {
+        keys.forget();
         return true;
       }
     }

@@ -55,6 +55,7 @@ final class KeySampler {
         names.add(Database.named(database, keyspace == null ? key : keyspace.prefixed(key)));
       }
     }
+    cursor.forget();
     if (!names.isEmpty()) {
       rates.add(names, !spec.has(CommandSpec.Flag.READONLY), meanGap);
     }

@@ -30,6 +30,7 @@ final class ReadingForms {
     }
     for (keys.reset(spec, args); keys.next(); ) {
       if (keys.spec().isWritten()) {
+        keys.forget();
         return spec;
       }
     }

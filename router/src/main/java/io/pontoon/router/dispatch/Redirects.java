@@ -61,6 +61,7 @@ final class Redirects {
     int slot = keys.plainSlot();
     while (keys.next()) {
       if (keys.plainSlot() != slot) {
+        keys.forget();
         return CROSS_SLOT;
       }
     }

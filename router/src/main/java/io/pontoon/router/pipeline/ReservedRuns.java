@@ -246,6 +246,7 @@ final class ReservedRuns {
           round.keys.markLaterPush(step.group);
         }
       }
+      cursor.forget();
       round.bytes += step.bytes();
     }
     round.bytes +=
@@ -380,9 +381,11 @@ final class ReservedRuns {
               : step.is(StepTrait.REACHES_LINKS)) {
             step.fallBack();
           }
+          cursor.forget();
           return i;
         }
       }
+      cursor.forget();
     }
     return steps.size();
   }

@@ -169,6 +169,7 @@ public final class Authorization {
   private String denied(ClientContext client, CommandSpec spec, Args args, String context) {
     ClientState state = client.state();
     Denial denial = state.permissions().check(spec, args, cursor);
+    cursor.forget();
     if (denial == null) {
       return null;
     }

@@ -1,14 +1,18 @@
 package io.pontoon.router.locality;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +28,21 @@ final class KeyObserversTest {
     SlotSet slots = new SlotSet();
     assertCollected(observed(args -> slots.addKeys(MSET, args, PrefixRules.NONE)));
     assertEquals(2, slots.size());
+  }
+
+  @Test
+  void aCursorKeepsNoArgumentsAfterTheLastKey() {
+    KeyCursor cursor = new KeyCursor();
+    List<Integer> indexes = new ArrayList<>();
+    assertCollected(
+        observed(
+            args -> {
+              for (cursor.reset(MSET, args); cursor.next(); ) {
+                indexes.add(cursor.index());
+              }
+            }));
+    assertEquals(List.of(0, 2), indexes);
+    assertFalse(cursor.next());
   }
 
   @Test

@@ -172,6 +172,7 @@ final class Upload {
       } else {
         stored = Math.max(stored, (int) ReplyScan.number(from, offset));
         gap |= stored < end;
+        sink.onPieceStored();
         inFlight--;
         proceed();
       }

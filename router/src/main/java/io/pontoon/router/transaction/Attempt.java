@@ -135,6 +135,11 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
    */
   protected void progressed() {}
 
+  @Override
+  public final void onPieceStored() {
+    progressed();
+  }
+
   public final boolean isOver() {
     return round.isOver();
   }
@@ -290,6 +295,11 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
           Failure cause = Objects.requireNonNullElse(account.refusal(), failure);
           failed(cause.isIndeterminate() ? TransactionContext.silent(group) : cause);
         }
+      }
+
+      @Override
+      public void onPieceStored() {
+        progressed();
       }
 
       @Override

@@ -104,6 +104,9 @@ public final class PrepareRound {
     /** Called right after the part has joined the group's batch. */
     default void onSent(int group) {}
 
+    /** Called whenever a group has stored a piece of a large part. */
+    default void onPieceStored() {}
+
     /** The timing that receives the times of the votes. */
     default Timing timing() {
       return Timing.NONE;
@@ -523,6 +526,11 @@ public final class PrepareRound {
       } else {
         vetoed(group, new Veto.Failed(failure));
       }
+    }
+
+    @Override
+    public void onPieceStored() {
+      owner.onPieceStored();
     }
 
     @Override

@@ -71,6 +71,9 @@ public interface ReplySink {
     return false;
   }
 
+  /** Called whenever the group has stored a piece of a command that is sent in pieces. */
+  default void onPieceStored() {}
+
   /** How it uses a large reply. A sink that passes replies on unchanged returns the next one's. */
   default ReplyConsumer consumer() {
     return ReplyConsumer.COPYING;

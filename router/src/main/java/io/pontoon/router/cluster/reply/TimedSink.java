@@ -42,6 +42,11 @@ record TimedSink(ReplySink sink, Timing timing) implements ReplySink {
   }
 
   @Override
+  public void onPieceStored() {
+    sink.onPieceStored();
+  }
+
+  @Override
   public ReplyConsumer consumer() {
     return sink.consumer();
   }

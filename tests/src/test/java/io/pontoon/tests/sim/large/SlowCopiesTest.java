@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.large;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -97,6 +98,24 @@ final class SlowCopiesTest extends Scenario {
     await("the copy's reply", () -> copied.get() != null && popped.get() != null);
     assertEquals(command.equals(SCRIPT) ? "+OK" : "[:1, +OK]", copied.get());
     assertTrue(popped.get().startsWith("-WRONGTYPE"), popped.get());
+  }
+
+  /** The pieces of the call take several deadlines, but the group answers each of them. */
+  @Test
+  void aScriptKeepsItsKeysWhileItSendsALargeCall() {
+    begin();
+    String script =
+        "EVAL redis.call('INCR',KEYS[3])redis.call('SET',KEYS[1],('x'):rep(900000))"
+            + "return(redis.call('APPEND',KEYS[2],redis.call('STRLEN',KEYS[1]))) 3 <s> <t> <c>";
+    long began = world.time();
+    Supplier<String> reply = ask(router(1), keyed(script), null);
+    for (int i = 0; i < 100 && reply.get() == null; i++) {
+      crawl(DEADLINE);
+    }
+    assertEquals(":6", reply.get());
+    assertTrue(world.time() - began > 3 * DEADLINE, "it took " + (world.time() - began));
+    assertNotEquals(groupOf(source), groupOf(target));
+    check(keyed("MGET <t> <c>"), "[$900000, $1]");
   }
 
   /** The script has changed a document in place, and a label query waits for every lock. */

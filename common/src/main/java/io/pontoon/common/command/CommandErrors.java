@@ -105,4 +105,12 @@ public final class CommandErrors {
       text.append((char) (from[offset + i] & 0xff));
     }
   }
+
+  /** A group's refusal of the trial of a flush. */
+  public static String largeFlush(CommandSpec spec) {
+    return "ERR a script cannot call "
+        + spec.quoted()
+        + " while a shard group holds more than 32 MiB; call it outside of the script; not"
+        + " executed";
+  }
 }

@@ -79,7 +79,7 @@ final class GroupRouting implements Routing {
         new ScriptCommands(
             table, loop, this, pipelines, planned, search, randomness, facts.isNodePort());
     CommandPlanner planner = new CommandPlanner(table, scripts, planned);
-    coordinator.handOverTo(new HandedOver(table, planned));
+    coordinator.handOverTo(new HandedOver(table, loop, planned));
     this.runner = new PathRunner(table, loop, handlers, fanOut, coordinator, scripts, planner);
   }
 

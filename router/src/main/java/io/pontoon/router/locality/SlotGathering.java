@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Has the controller move the slots of a script into one group, and waits until they are there.
- * Owned by one loop.
+ * Has the controller move the slots of a script or block into one group, and waits until they are
+ * there. Owned by one loop.
  */
 @NullMarked
 public final class SlotGathering {

@@ -30,6 +30,8 @@ import java.util.TreeMap;
  * command whose keys are in several groups is split by key.
  */
 public final class TransactionParts {
+  private static final int FEW_KEYS = 1024;
+
   final RouteTable table;
 
   /** All that there are, ascending: for commands that concern all keys. */
@@ -65,6 +67,11 @@ public final class TransactionParts {
   /** Whether a command on all keys is not a flush. */
   private boolean usesAllKeys;
 
+  /** Keys beyond this number are only counted; see {@link #withFewKeys}. */
+  private int keysKeptMax = Integer.MAX_VALUE;
+
+  private int keysOmitted;
+
   /** Whether a MULTI block has an XREADGROUP over several groups. */
   private boolean mayFailInPart;
 
@@ -83,10 +90,21 @@ public final class TransactionParts {
     return new TransactionParts(table, groups);
   }
 
+  /**
+   * As {@link #none}, but only the first keys are kept, because a kept key takes some hundred
+   * bytes. Such parts can be executed, but no values can be fetched for them unless {@link
+   * #hasEveryKey}.
+   */
+  public static TransactionParts withFewKeys(RouteTable table, int[] groups) {
+    TransactionParts made = none(table, groups);
+    made.keysKeptMax = FEW_KEYS;
+    return made;
+  }
+
   /** The parts of one command, or of a transaction that holds several; none concerns all keys. */
   public static TransactionParts of(
       CommandSpec spec, Args args, CompoundCommand compound, RouteTable table) {
-    TransactionParts made = none(table, table.owners());
+    TransactionParts made = withFewKeys(table, table.owners());
     made.join(spec, 0, args, compound);
     return made;
   }
@@ -167,6 +185,10 @@ public final class TransactionParts {
     for (keys.reset(spec, args); keys.next(); count++) {
       Part part = of.get(order[count]);
       ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
+      if (allKeys.size() >= keysKeptMax && !allKeys.containsKey(key)) {
+        keysOmitted++;
+        continue;
+      }
       part.keys.add(key);
       allKeys.merge(key, spec.isWrite() && keys.spec().isWritten(), Boolean::logicalOr);
 
@@ -183,14 +205,13 @@ public final class TransactionParts {
       carriesData = true;
     } else if (of.size() == 1) {
       fits &= of.getFirst().commands.addOwn(spec, 0, args);
-      replies.add(spec, of, null);
+      replies.add(spec, List.copyOf(of), null);
     } else if (spec.across() == Across.STREAMS) {
       mayFailInPart |= !alone && spec.changesReadKeys();
       replies.commands.add(new Shared(spec, of, order, splitStreams(spec, args, of, order), null));
     } else if (spec.across() == Across.PAIRS_WITH_OPTIONS && split.hasIndependentPairs()) {
       addPairs(spec, split);
-    } else if (spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER
-        || alone && canBeVetoed(spec)) {
+    } else if (isSplitByKey(spec) || alone && canBeVetoed(spec)) {
       for (int i = 0; i < of.size(); i++) {
         fits &= of.get(i).commands.addOwn(spec, 0, split.argsOf(i));
       }
@@ -233,6 +254,11 @@ public final class TransactionParts {
       fits &= of.get(i).commands.addOwn(spec, 0, StreamParts.only(args, order, i));
     }
     return streams;
+  }
+
+  /** Whether each group can execute the command for its own keys, independently of the others. */
+  public static boolean isSplitByKey(CommandSpec spec) {
+    return spec.route() == Route.SPLIT_KEYS && spec.combine() != Combine.GATHER;
   }
 
   /** Whether the command does nothing when any of its keys is there, in whatever group. */
@@ -414,7 +440,17 @@ public final class TransactionParts {
     return changes;
   }
 
-  /** All keys, and whether they may be changed. */
+  /** Whether no key was left out of {@link #keys} and of the parts' keys. */
+  public boolean hasEveryKey() {
+    return keysOmitted == 0;
+  }
+
+  /** The number of keys. A key that was left out counts each time that it is used. */
+  public int keyCount() {
+    return allKeys.size() + keysOmitted;
+  }
+
+  /** The kept keys, and whether they may be changed. */
   public Map<ByteBuffer, Boolean> keys() {
     return allKeys;
   }

@@ -62,6 +62,9 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   private final Set<ByteBuffer> watched = new HashSet<>(0);
 
+  /** Whether its slots have been gathered, which happens at most once. */
+  boolean isGathered;
+
   /** Its parts from when it arrived, for an attempt that begins at once; else null. */
   private TransactionParts firstParts;
 
@@ -99,6 +102,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
             && firstParts.parts().stream().noneMatch(part -> part.commands.changesReadKeys());
     this.joins =
         numbered == null // its reply is kept, and its client's session could refuse it
+            && firstParts.hasEveryKey()
             && !firstParts.carriesData()
             && !firstParts.needsAllKeys()
             && (watch() == 0
@@ -135,6 +139,13 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   }
 
   private TransactionParts newParts() {
+    TransactionParts parts = TransactionParts.withFewKeys(context.routes(), session.groups());
+    addTo(parts);
+    return parts;
+  }
+
+  /** New parts for which values can be fetched, whatever the number of keys. */
+  TransactionParts partsWithEveryKey() {
     TransactionParts parts = TransactionParts.none(context.routes(), session.groups());
     addTo(parts);
     return parts;

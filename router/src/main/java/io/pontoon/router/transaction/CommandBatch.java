@@ -4,8 +4,10 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.scatter.TransactionParts;
+import io.pontoon.router.transaction.TransactionCoordinator.Command;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the attempts of a batch of {@link ClientTransaction}s, and keeps what they have learned.
@@ -21,7 +23,16 @@ final class CommandBatch implements Runnable {
   /** The same for a block that is planned. */
   private static final long PLANNED_KEY_HEAP = 640;
 
+  /** That heap is not reserved, so a block takes the next path unless so many like it would fit. */
+  private static final int AT_ONCE = 8;
+
+  /** Executes a block again after its slots have been gathered. */
+  interface Rerun {
+    void run(Command block, @Nullable NumberedWrite numbered);
+  }
+
   private final Endings endings;
+  private final Rerun rerun;
   final TransactionBatch<ClientTransaction> batch;
 
   /**
@@ -33,16 +44,17 @@ final class CommandBatch implements Runnable {
   /** The number of attempts that have ended because the watches of some members had failed. */
   int failedWatches;
 
-  private CommandBatch(Endings endings, TransactionBatch<ClientTransaction> batch) {
+  private CommandBatch(Endings endings, Rerun rerun, TransactionBatch<ClientTransaction> batch) {
     this.endings = endings;
+    this.rerun = rerun;
     this.batch = batch;
   }
 
-  static RetryDriver<ClientTransaction> driver(Endings endings) {
+  static RetryDriver<ClientTransaction> driver(Endings endings, Rerun rerun) {
     return new RetryDriver<>(
         endings,
         new RetryDriver.Policy<ClientTransaction>(
-            batch -> new CommandBatch(endings, batch),
+            batch -> new CommandBatch(endings, rerun, batch),
             TIMED_OUT,
             RetryDriver.NO_TURN_LIMIT,
             false));
@@ -57,8 +69,16 @@ final class CommandBatch implements Runnable {
     if (batch.members().size() > 1 && (parts.carriesData() || parts.needsPlan() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
     } else if (hasTooManyKeysToFetch(parts)) {
-      planManyKeys(parts.keys().size());
-    } else if (parts.needsPlan()) {
+      planManyKeys(parts.keyCount());
+    } else if (parts.carriesData() && !parts.hasEveryKey()) {
+      begin(batch.first().partsWithEveryKey());
+    } else {
+      begin(parts);
+    }
+  }
+
+  private void begin(TransactionParts parts) {
+    if (parts.needsPlan()) {
       handOver();
     } else {
       new CommandAttempt(endings, this, parts).begin();
@@ -70,15 +90,20 @@ final class CommandBatch implements Runnable {
     return parts.carriesData()
         && batch.first().isExec()
         && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
-        && !limits().couldTake(FETCHED_KEY_HEAP * parts.keys().size());
+        && !parts.hasEveryKey()
+        && !limits().couldTake(AT_ONCE * FETCHED_KEY_HEAP * parts.keyCount());
   }
 
   /** The plan begins in a later turn, when no caller on the stack still holds the parts. */
   private void planManyKeys(int keys) {
-    if (limits().couldTake(PLANNED_KEY_HEAP * keys)) {
+    if (limits().couldTake((batch.first().isGathered ? 1 : AT_ONCE) * PLANNED_KEY_HEAP * keys)) {
       endings.context().loop.later(0, releaseForPlan());
-    } else {
+    } else if (batch.first().isGathered) {
       batch.fail(limits().failure(PLANNED_KEY_HEAP * keys));
+    } else {
+      NumberedWrite numbered = batch.first().numbered;
+      Command block = release();
+      planning().gather(block, () -> rerun.run(block, numbered));
     }
   }
 
@@ -93,12 +118,21 @@ final class CommandBatch implements Runnable {
 
   /** Ends the batch, and returns the action that begins the plan. */
   private Runnable releaseForPlan() {
+    NumberedWrite numbered = batch.first().numbered;
+    boolean mayGather = batch.first().isExec() && !batch.first().isGathered;
+    Command command = release();
+    Runnable gathered = mayGather ? () -> rerun.run(command, numbered) : null;
+    return () -> planning().plan(command, numbered, gathered);
+  }
+
+  /** Ends the batch, and returns its only command. */
+  private Command release() {
     ClientTransaction only = batch.first();
     batch.release();
-    var planning = Objects.requireNonNull(endings.context().planning);
-    var command =
-        new TransactionCoordinator.Command(only.session, only.spec, only.command, only.sink);
-    NumberedWrite numbered = only.numbered;
-    return () -> planning.plan(command, numbered);
+    return new Command(only.session, only.spec, only.command, only.sink);
+  }
+
+  private TransactionCoordinator.Planning planning() {
+    return Objects.requireNonNull(endings.context().planning);
   }
 }

@@ -23,7 +23,7 @@ public final class TransactionCoordinator {
   public TransactionCoordinator(CommandTable table, TransactionLoop loop, Randomness randomness) {
     this.context = new TransactionContext(table, loop, randomness);
     this.endings = new Endings(table, context);
-    this.driver = CommandBatch.driver(endings);
+    this.driver = CommandBatch.driver(endings, this::runGathered);
   }
 
   /**
@@ -44,6 +44,16 @@ public final class TransactionCoordinator {
     transaction.dropParts(); // if it has to wait, slots may move meanwhile
   }
 
+  /** Runs a block again with a new deadline, because one group would not have waited for slots. */
+  private void runGathered(Command block, @Nullable NumberedWrite numbered) {
+    ClientTransaction transaction =
+        new ClientTransaction(
+            context, block.session(), block.spec(), block.args(), numbered, block.sink());
+    transaction.isGathered = true;
+    driver.run(transaction, context.loop.now(), !transaction.mayTakeLong());
+    transaction.dropParts();
+  }
+
   /** One command or MULTI block of {@link #runAsOne}; its arguments are kept. */
   public record Command(Submitter session, CommandSpec spec, Args args, ReplySink sink) {}
 
@@ -61,8 +71,16 @@ public final class TransactionCoordinator {
 
   /** Executes as a plan what an ordinary transaction cannot execute as one group would. */
   public interface Planning {
-    /** {@code numbered} is null for a write without a number. */
-    void plan(Command command, @Nullable NumberedWrite numbered);
+    /**
+     * Plans a command or block. A block that flushes large groups has its slots gathered instead.
+     *
+     * @param numbered null for a write without a number
+     * @param gathered executes it as an ordinary transaction again; null if slots must not move
+     */
+    void plan(Command command, @Nullable NumberedWrite numbered, @Nullable Runnable gathered);
+
+    /** Tries to move slots so that a block needs no plan, and then runs {@code gathered}. */
+    void gather(Command block, Runnable gathered);
   }
 
   /** Must be called before the first transaction. */

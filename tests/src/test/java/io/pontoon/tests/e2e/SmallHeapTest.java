@@ -140,21 +140,24 @@ class SmallHeapTest {
     }
   }
 
+  /**
+   * The first block is fetched, and the second is planned. The third needs two slots in one group.
+   */
   @Test
   void aBlockWithManyKeysCopiesAValueBetweenGroups() {
-    int keys = 100_000;
     try (TestCluster cluster = TestCluster.configured(1, 2, "--set=placement.pins=manual")) {
       cluster.restart("node1", command -> withHeap(1024, command));
       cluster.restart(TestCluster.router(), command -> withHeap(128, command));
       cluster.awaitWritable();
       try (RespConnection client = cluster.connect()) {
         String source = keyApartFromLarge(client);
-        client.ask("SET", source, "value");
-        String refusal = renameAfterWrites(client, source, 3 * keys / 2).text();
-        assertTrue(refusal.contains("raise the router's -Xmx"), refusal);
-        renameAfterWrites(client, source, keys);
-        assertEquals("value", client.ask("GET", "large").text());
-        assertEquals(keys + 1, client.ask("DBSIZE").number());
+        for (int keys : List.of(3_000, 10_000, 400_000)) {
+          client.ask("SET", source, "value" + keys);
+          Reply reply = renameAfterWrites(client, source, keys);
+          assertFalse(reply.isError(), reply::text);
+          assertEquals("value" + keys, client.ask("GET", "large").text());
+          assertEquals(keys + 1, client.ask("DBSIZE").number());
+        }
       }
       cluster.assertNoDeaths();
     }

@@ -73,11 +73,7 @@ public final class PlannedCommands {
       boolean swapsInPlace = spec.across() == Across.SWAP && x.settings().extendedCommands();
       boolean changesEachKey = spec.isWrite() && !spec.hasKeys() && !swapsInPlace;
       if (changesEachKey && x.keyspace.memory().usedBytes() > FLUSHED_BYTES_MAX) {
-        x.reply.error(
-            "ERR a script cannot call "
-                + spec.quoted()
-                + " while a shard group holds more than 32 MiB; call it outside of the script; not"
-                + " executed");
+        x.reply.error(CommandErrors.largeFlush(spec));
         return;
       }
     }

@@ -13,6 +13,7 @@ import io.pontoon.router.scatter.FlushSyntax;
 import io.pontoon.router.transaction.NumberedWrite;
 import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
+import io.pontoon.router.transaction.TransactionLoop;
 import io.pontoon.router.transaction.plan.KnownCommands;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Procedure;
@@ -31,14 +32,37 @@ import org.jspecify.annotations.Nullable;
 public final class HandedOver implements TransactionCoordinator.Planning {
   private final CompoundCommand compound;
   private final RetryDriver<PlannedTransaction> planned;
+  private final BlockGathering gathering;
 
-  public HandedOver(CommandTable table, RetryDriver<PlannedTransaction> planned) {
+  public HandedOver(
+      CommandTable table, TransactionLoop loop, RetryDriver<PlannedTransaction> planned) {
+    this.gathering = new BlockGathering(table, loop, planned);
     this.compound = new CompoundCommand(table);
     this.planned = planned;
   }
 
   @Override
-  public void plan(TransactionCoordinator.Command command, @Nullable NumberedWrite numbered) {
+  public void plan(
+      TransactionCoordinator.Command command,
+      @Nullable NumberedWrite numbered,
+      @Nullable Runnable gathered) {
+    if (gathered != null && gathering.mayAvoidPlannedFlush(command.args())) {
+      gathering.ifGroupIsLarge(
+          command,
+          () -> gather(command, gathered),
+          () -> plan(command, numbered),
+          new Sink(command.sink(), true));
+    } else {
+      plan(command, numbered);
+    }
+  }
+
+  @Override
+  public void gather(TransactionCoordinator.Command block, Runnable gathered) {
+    gathering.gather(block, gathered);
+  }
+
+  private void plan(TransactionCoordinator.Command command, @Nullable NumberedWrite numbered) {
     Args args = command.args();
     int protocol = command.session().resp3() ? CommandCodec.RESP3 : 0;
     boolean isBlock = compound.isTransaction(command.spec());

@@ -105,4 +105,17 @@ final class FlushingBlocksTest extends Scenario {
         keyed("[:1, -ERR syntax error, +OK, +OK, $<t>]"));
     check("DBSIZE", ":1");
   }
+
+  /** A plan would remove the keys one by one, so it is used only while all groups are small. */
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 34_000_000})
+  void itsSlotsMoveIfAGroupIsLarge(int bytes) {
+    begin(2);
+    check(keyed("SELECT 1; SETRANGE {<s>}large " + bytes + " x; SELECT 0; SADD <s> a"), ":1");
+    assertEquals(
+        "[:1, +OK, +OK, $null]",
+        keepingWatch("MULTI; SUNIONSTORE <t> <s>; SELECT 1; FLUSHDB; RANDOMKEY; EXEC"));
+    check(keyed("MULTI; SCARD <s>; SCARD <t>; SELECT 1; DBSIZE; EXEC"), "[:1, :1, +OK, :0]");
+    assertEquals(bytes > 32 << 20, groupOf(source) == groupOf(target));
+  }
 }

@@ -150,6 +150,7 @@ class SmallHeapTest {
       cluster.restart(TestCluster.router(), command -> withHeap(128, command));
       cluster.awaitWritable();
       try (RespConnection client = cluster.connect()) {
+        client.ask("FLUSHALL");
         String source = keyApartFromLarge(client);
         for (int keys : List.of(3_000, 10_000, 400_000)) {
           client.ask("SET", source, "value" + keys);

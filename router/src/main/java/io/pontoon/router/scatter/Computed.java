@@ -73,7 +73,7 @@ final class Computed implements ReplySink, ReplyConsumer {
   @Override
   public void onError(Failure failure) {
     giveBack();
-    sink.onError(failure);
+    sink.onError(failure.withValues());
   }
 
   @Override

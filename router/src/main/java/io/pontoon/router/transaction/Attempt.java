@@ -292,7 +292,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
       @Override
       public void onError(Failure failure) {
         if (!isOver()) {
-          Failure cause = Objects.requireNonNullElse(account.refusal(), failure);
+          Failure cause = Objects.requireNonNullElse(account.refusal(), failure.withValues());
           failed(cause.isIndeterminate() ? TransactionContext.silent(group) : cause);
         }
       }

@@ -336,7 +336,7 @@ final class GroupReads {
         return;
       }
       case TOO_BIG -> {
-        end(batch, at, Failure.of("ERR the command is larger than a request may be"));
+        end(batch, at, Failure.LONG_READ);
         return;
       }
       case STALE_MAP -> nodeSender.mapIsStale();

@@ -87,7 +87,7 @@ final class RequestErrors {
       groupQueue.expire(batch);
     } else {
       groupQueue.leaves(groupQueue.reads, at);
-      fail(batch, Failure.of("ERR the command is larger than a request may be"));
+      fail(batch, Failure.LONG_READ);
       groupQueue.recycle(batch);
     }
   }

@@ -30,6 +30,10 @@ public record Failure(Kind kind, String text) {
           "ERR the script was stopped after holding its keys for 12 times router.deadline; not"
               + " executed");
 
+  /** A node has refused a read that is longer than one entry of its log may be. */
+  public static final Failure LONG_READ =
+      new Failure(Kind.ERR, "ERR the command is larger than a request may be");
+
   static final String NO_ROOM =
       "BUSY large commands and replies in flight fill the router's heap (-Xmx); not executed,"
           + " try again";
@@ -154,6 +158,11 @@ public record Failure(Kind kind, String text) {
     return kind == Kind.TOO_LARGE
         || equals(LOCKED_TOO_LONG)
         || text.equals(CommandErrors.SCRIPT_WRITES);
+  }
+
+  /** The failure of a read that carries other groups' values, which can go in pieces instead. */
+  public Failure withValues() {
+    return equals(LONG_READ) ? new Failure(Kind.TOO_LARGE, text) : this;
   }
 
   public boolean isIndeterminate() {

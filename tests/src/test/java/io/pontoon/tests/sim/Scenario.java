@@ -167,7 +167,11 @@ public abstract class Scenario {
   }
 
   public final void await(String what, BooleanSupplier condition) {
-    long deadline = world.time() + 10 * SECOND;
+    await(what, 10 * SECOND, condition);
+  }
+
+  public final void await(String what, long nanos, BooleanSupplier condition) {
+    long deadline = world.time() + nanos;
     while (!condition.getAsBoolean()) {
       assertTrue(world.time() < deadline, "world " + world.plan().seed() + " lacks " + what);
       pass(10 * MILLI);

@@ -186,7 +186,8 @@ final class LargeCommandsTest extends Scenario {
     awaitUpload(group);
     pass(chance.between(0, 3 * MILLI));
     strike(fault, group, leader);
-    await("a reply in " + what, () -> reply.get() != null);
+    // With these small pieces the script needs five seconds, and a moved slot makes it begin again.
+    await("a reply in " + what, 20 * SECOND, () -> reply.get() != null);
     pass(3 * SECOND);
 
     String stored = call("GET " + one);

@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.ClientReads;
@@ -75,6 +76,10 @@ final class CatalogCache {
 
   SearchCatalog current() {
     return current;
+  }
+
+  boolean hasDraft(long transaction) {
+    return drafts.containsKey(transaction);
   }
 
   /** The catalog that a transaction will probably read. */
@@ -199,7 +204,8 @@ final class CatalogCache {
 
   private void read(Consumer<SearchCatalog> then, Runnable failed) {
     CatalogRead.run(
-        current,
+        this,
+        QueryStep.NO_TRANSACTION,
         (command, args, replied) ->
             send(
                 loop.clusterClient().table().groupOf(SearchKey.name()),

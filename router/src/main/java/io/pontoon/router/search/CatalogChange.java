@@ -120,7 +120,8 @@ final class CatalogChange implements Procedure {
 
   private void read(Planner planner, Consumer<byte[]> result) {
     CatalogRead.run(
-        context.catalog.expectedBy(planner.transaction()),
+        context.catalog,
+        planner.transaction(),
         (command, args, then) -> planner.call(context.table.find(command), 0, args, true, then),
         current -> write(planner, current, result));
   }

@@ -16,8 +16,16 @@ final class CatalogRead {
 
   private CatalogRead() {}
 
-  static void run(SearchCatalog known, Reader reader, Consumer<SearchCatalog> then) {
+  /**
+   * Reads the catalog as a transaction sees it. If the transaction has written the catalog, nothing
+   * may follow its own record. A trial finds more only if that record has overwritten part of
+   * another router's, and then the attempt cannot commit.
+   */
+  static void run(
+      CatalogCache cache, long transaction, Reader reader, Consumer<SearchCatalog> then) {
+    SearchCatalog known = cache.expectedBy(transaction);
     CatalogLog log = known.log();
+    int last = cache.hasDraft(transaction) ? log.end() - 1 : log.start() + CatalogLog.BYTES_MAX;
     if (!log.hasRecords()) {
       readWhole(reader, then);
       return;
@@ -26,7 +34,7 @@ final class CatalogRead {
         "getrange",
         SearchCall.keyAnd(
             SearchCall.bytes(Integer.toString(log.tagOffset())),
-            SearchCall.bytes(Integer.toString(log.start() + CatalogLog.BYTES_MAX))),
+            SearchCall.bytes(Integer.toString(last))),
         reply -> {
           SearchCatalog current = CatalogLog.continued(known, SearchCall.bulk(reply), 0);
           if (current == null) {

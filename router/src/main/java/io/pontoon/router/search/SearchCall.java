@@ -423,7 +423,8 @@ public final class SearchCall {
 
   private void readCatalog() {
     CatalogRead.run(
-        context.catalog.expectedBy(port.transaction()),
+        context.catalog,
+        port.transaction(),
         this::execute,
         current -> {
           catalog = current;

@@ -1,0 +1,31 @@
+package io.pontoon.tests.sim.search;
+
+import io.pontoon.tests.sim.Scenario;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A block's trials can meet a search catalog that another router has changed meanwhile. */
+@Tag("integration")
+@NullMarked
+final class ConcurrentCatalogChangesTest extends Scenario {
+  private static final int ROUNDS = 60;
+
+  /** The trial of the second change writes the first one's record over the other's longer one. */
+  @Test
+  void aBlockWithTwoChangesOverlapsALongerChange() {
+    start(1, 2, config -> config);
+    check("FT.DICTADD own first", ":1");
+    String other = "x".repeat(50);
+    for (int round = 0; round < ROUNDS; round++) {
+      ask(router(2), "FT.DICTADD other " + other + round, ":1");
+      pass(round * MILLI / 5);
+      ask(
+          router(1),
+          "MULTI; FT.DICTADD own a%d; FT.DICTADD own b%1$d; EXEC".formatted(round),
+          "[:1, :1]");
+      judge();
+    }
+    check("FT.DICTDEL own first a0 b" + (ROUNDS - 1), ":3");
+  }
+}

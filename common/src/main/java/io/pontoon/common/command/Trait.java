@@ -132,7 +132,13 @@ public enum Trait {
    * the router runs the query as a step of a planned transaction. The query therefore sees the
    * effects of the transaction's earlier commands.
    */
-  SEARCH;
+  SEARCH,
+
+  /** A flush that is not limited to the selected database. */
+  EMPTIES_ALL_DATABASES,
+
+  /** A command without keys that a group with all slots can execute for a script. */
+  KEYLESS_IN_GROUP;
 
   // The ordinal only selects a bit, and orders nothing.
   @SuppressWarnings("EnumOrdinal")

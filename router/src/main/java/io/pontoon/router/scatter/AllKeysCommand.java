@@ -3,6 +3,7 @@ package io.pontoon.router.scatter;
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -69,7 +70,9 @@ record AllKeysCommand(
     if (!isFlush() || !FlushSyntax.isValid(requests.getFirst().args())) {
       return 0;
     }
-    return spec.name().equals("flushall") ? -1 : 1 << (flags >>> CommandCodec.DATABASE_SHIFT);
+    return spec.has(Trait.EMPTIES_ALL_DATABASES)
+        ? -1
+        : 1 << (flags >>> CommandCodec.DATABASE_SHIFT);
   }
 
   boolean isScan() {

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.protocol.ClientBatch;
@@ -16,7 +17,6 @@ import io.pontoon.common.topology.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Chooses where a script runs, and learns from what groups refuse. Owned by one loop.
@@ -43,10 +43,6 @@ public final class ScriptRouting {
 
   /** The loops of a plain script run over its arguments, so these must be few. */
   private static final int PLAIN_ARGUMENTS_MAX = 1024;
-
-  /** The commands without keys that a group executes for a script. */
-  private static final Set<String> KEYLESS_IN_GROUP =
-      Set.of("time", "ping", "echo", "select", "dbsize", "keys");
 
   private static final int REMEMBERED_MAX = 4096;
   private static final byte[] NONE = {};
@@ -141,7 +137,7 @@ public final class ScriptRouting {
   public static boolean mayCallInGroup(CommandSpec spec) {
     return (spec.hasKeys() && spec.route() != CommandSpec.Route.ROUTER)
         || Publications.takes(spec)
-        || KEYLESS_IN_GROUP.contains(spec.name());
+        || spec.has(Trait.KEYLESS_IN_GROUP);
   }
 
   /** A user's permissions travel with each call. */

@@ -3,7 +3,6 @@ package io.pontoon.node.lane;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.net.PeerPauses;
-import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
@@ -27,6 +26,7 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.EntryEffects;
 import io.pontoon.node.replica.LogRetention;
+import io.pontoon.node.replica.NodeCondition;
 import io.pontoon.node.replica.NodeLeases;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.ReplicaHost;
@@ -427,11 +427,6 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public boolean isRouterLost(Hello router) {
-    return parts.fitness().isRouterLost(router);
-  }
-
-  @Override
   public boolean isHandingOver(Replica replica) {
     return laneTicker.handover().isImminent(replica);
   }
@@ -447,8 +442,8 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public boolean isCold() {
-    return parts.fitness().isCold();
+  public NodeCondition condition() {
+    return parts.fitness();
   }
 
   @Override

@@ -76,7 +76,7 @@ final class ReplicaEffects {
     }
     if (replica.leads()
         && replica.info().replicas().size() > 1
-        && (entry.index() % EXECUTED_EVERY != 0 || host.isCold())
+        && (entry.index() % EXECUTED_EVERY != 0 || host.condition().isCold())
         && replica.clusterVersion() >= ClusterVersion.SCRIPT_EFFECTS) {
       machine.effects().record();
     }

@@ -1,6 +1,5 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.node.blocked.PopTokens;
 import io.pontoon.node.command.SizeLimits;
@@ -44,9 +43,8 @@ public interface ReplicaHost {
     return false;
   }
 
-  /** Whether this process has just started, and its JIT compilers are still busy. */
-  default boolean isCold() {
-    return false;
+  default NodeCondition condition() {
+    return NodeCondition.NORMAL;
   }
 
   /** A leader has reserved keys: entries of several groups are about to arrive together. */
@@ -229,11 +227,6 @@ public interface ReplicaHost {
 
   /** Whether a node of the replica's group has announced such a pause. */
   default boolean awaitsPause(Replica replica) {
-    return false;
-  }
-
-  /** Whether probes show that the router cannot reach this node, though it may be connected. */
-  default boolean isRouterLost(Hello router) {
     return false;
   }
 

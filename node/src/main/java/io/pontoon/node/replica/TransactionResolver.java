@@ -35,6 +35,9 @@ public final class TransactionResolver {
    */
   private static final long SLOW_MILLIS = 10_000;
 
+  /** See {@link #mayStillGetReplies}. It is shorter than the default deadline of other clients. */
+  private static final long REPLIES_MILLIS = 4_000;
+
   private static final long AGAIN_NANOS = 100_000_000;
 
   /** So often old commits are looked for, and so many of them are settled at a time. */
@@ -113,7 +116,7 @@ public final class TransactionResolver {
    * link drops large packets keeps opening new ones. The probes show both sooner.
    */
   private boolean isHeard(long loop, long now) {
-    return machine().isHeard(loop, now, host::isRouterLost);
+    return machine().isHeard(loop, now, host.condition()::isRouterLost);
   }
 
   /** Parts of routers that are gone would get the keys one after the other, each for a while. */
@@ -169,12 +172,24 @@ public final class TransactionResolver {
     List<Integer> missing = new ArrayList<>(part.groups());
     missing.remove((Integer) replica.group());
     missing.removeAll(about.answers.keySet());
-    if (missing.isEmpty()) {
+    if (missing.isEmpty() && !mayStillGetReplies(part)) {
       propose(part.id(), TransactionEnd.COMMIT);
     }
     for (int group : missing) {
       ask(group, part.id(), map);
     }
+  }
+
+  /**
+   * A part on all keys is executed at its commit, so its client gets the replies only if the router
+   * commits it. A router whose connection is open may merely be slow, and gets some time for that.
+   */
+  private boolean mayStillGetReplies(Part part) {
+    long now = replica.stampNow();
+    return part.keys().isEverything()
+        && now - part.stamp() <= REPLIES_MILLIS
+        && !machine().transactions().isLeftToGroups(part)
+        && machine().isHeard(part.id().loop(), now, _ -> false);
   }
 
   /** All of the group's nodes are asked: whoever leads it answers. */

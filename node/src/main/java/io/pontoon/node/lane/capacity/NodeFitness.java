@@ -5,6 +5,7 @@ import io.pontoon.common.probe.LinkView;
 import io.pontoon.common.probe.Reach;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.replica.NodeCondition;
 import io.pontoon.node.tier.NodeTier;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * Thread-safe: each lane writes only its own entry, and the heartbeat's lane those of the peers.
  */
 @NullMarked
-public final class NodeFitness {
+public final class NodeFitness implements NodeCondition {
   /** A node that has reached its memory limit counts as full until it is below this share. */
   private static final double RECOVERED = 0.95;
 
@@ -92,6 +93,7 @@ public final class NodeFitness {
     return isCold && !of(node).has(Fitness.COLD);
   }
 
+  @Override
   public boolean isCold() {
     return isCold;
   }
@@ -108,6 +110,7 @@ public final class NodeFitness {
   }
 
   /** See {@link LinkView#isLost}. */
+  @Override
   public boolean isRouterLost(Hello router) {
     return links.get().isLost(router);
   }

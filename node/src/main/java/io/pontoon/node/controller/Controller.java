@@ -439,17 +439,21 @@ public final class Controller {
     return since == null ? 0 : Math.max(1, (now - since) / MILLI);
   }
 
+  private int probableLeader(int group, ClusterMap map) {
+    int known = around.leader(group);
+    if (known != 0) {
+      return known;
+    }
+    // Of groups that are not held here: they are led where they should be if that node lives.
+    int first = map.group(group).replicas().getFirst().node();
+    return deadMillis(first) == 0 ? first : 0;
+  }
+
   private Load load(ClusterMap map) {
     return new Load() {
       @Override
       public int leader(int group) {
-        int known = around.leader(group);
-        if (known != 0) {
-          return known;
-        }
-        // Of groups that are not held here: they are led where they should be if that node lives.
-        int first = map.group(group).replicas().getFirst().node();
-        return deadMillis(first) == 0 ? first : 0;
+        return probableLeader(group, map);
       }
 
       @Override

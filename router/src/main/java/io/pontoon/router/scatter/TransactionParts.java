@@ -183,18 +183,7 @@ public final class TransactionParts {
     int[] order = split.partOfKey();
     int count = 0;
     for (keys.reset(spec, args); keys.next(); count++) {
-      Part part = of.get(order[count]);
-      ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
-      if (allKeys.size() >= keysKeptMax && !allKeys.containsKey(key)) {
-        keysOmitted++;
-        continue;
-      }
-      part.keys.add(key);
-      allKeys.merge(key, spec.isWrite() && keys.spec().isWritten(), Boolean::logicalOr);
-
-      if (spec.has(Trait.TO_OTHER_DATABASE)) {
-        part.keys.add(ByteBuffer.wrap(moved(args)));
-      }
+      addKey(spec, args, of.get(order[count]));
     }
     if (count == 0) { // its arguments do not tell any: whichever group answers the error
       of.add(parts.isEmpty() ? part(table.groupOf(0)) : parts.firstEntry().getValue());
@@ -220,6 +209,20 @@ public final class TransactionParts {
       carriesData = true;
     }
     return count;
+  }
+
+  /** Keeps or counts the key at which the cursor stands. */
+  private void addKey(CommandSpec spec, Args args, Part part) {
+    ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
+    if (allKeys.size() >= keysKeptMax && !allKeys.containsKey(key)) {
+      keysOmitted++;
+      return;
+    }
+    part.keys.add(key);
+    allKeys.merge(key, spec.isWrite() && keys.spec().isWritten(), Boolean::logicalOr);
+    if (spec.has(Trait.TO_OTHER_DATABASE)) {
+      part.keys.add(ByteBuffer.wrap(moved(args)));
+    }
   }
 
   /**

@@ -30,10 +30,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BlockGathering {
-  private static final String SMALL = "ERR no group is too large for a planned flush";
+  /** Ends the trial of a flush that every group has accepted. No client sees it. */
+  private static final Failure SMALL = Failure.of("ERR no group is too large for a planned flush");
 
   private final CompoundCommand compound;
   private final CommandSpec flush;
+  private final Failure large;
   private final TransactionLoop loop;
   private final RetryDriver<PlannedTransaction> planned;
 
@@ -41,6 +43,7 @@ final class BlockGathering {
       CommandTable table, TransactionLoop loop, RetryDriver<PlannedTransaction> planned) {
     this.compound = new CompoundCommand(table);
     this.flush = table.find("flushdb");
+    this.large = Failure.of(CommandErrors.largeFlush(flush));
     this.loop = loop;
     this.planned = planned;
   }
@@ -74,7 +77,7 @@ final class BlockGathering {
   void ifGroupIsLarge(Command block, Runnable isLarge, Runnable otherwise, ReplySink failed) {
     Args none = Args.of(List.<byte[]>of());
     Procedure probe =
-        (planner, _) -> planner.call(flush, 0, none, true, _ -> planner.cancel(SMALL));
+        (planner, _) -> planner.call(flush, 0, none, true, _ -> planner.cancel(SMALL.text()));
     ReplySink outcome =
         new ReplySink() {
           @Override
@@ -84,9 +87,9 @@ final class BlockGathering {
 
           @Override
           public void onError(Failure failure) {
-            if (failure.text().equals(CommandErrors.largeFlush(flush))) {
+            if (failure.equals(large)) {
               loop.later(0, isLarge);
-            } else if (failure.text().equals(SMALL)) {
+            } else if (failure.equals(SMALL)) {
               loop.later(0, otherwise);
             } else {
               failed.onError(failure);

@@ -22,60 +22,61 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- All versions of the build are defined here and nowhere else. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <protostuff.version>1.8.0</protostuff.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <caffeine.version>3.3.1</caffeine.version>
     <atomix.version>8.1.8</atomix.version>
     <kryo.version>5.7.1</kryo.version>
-    <guava.version>33.5.0-jre</guava.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
     <metrics.version>4.2.40</metrics.version>
-    <prometheus.version>1.9.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jline.version>4.6.0</jline.version>
-    <gson.version>2.13.2</gson.version>
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <jackson.version>3.3.0</jackson.version>
+    <jline.version>4.7.1</jline.version>
+    <gson.version>2.15.0</gson.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <jackson.version>3.3.1</jackson.version>
     <re2j.version>1.8</re2j.version>
-    <lucene.version>10.6.0</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
     <commons-codec.version>1.23.0</commons-codec.version>
-    <roaring.version>1.6.30</roaring.version>
-    <icu.version>78.3</icu.version>
+    <roaring.version>2.0.0</roaring.version>
+    <icu.version>79.1</icu.version>
     <jts.version>1.20.0</jts.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <junit.version>5.14.2</junit.version>
-    <archunit.version>1.4.1</archunit.version>
-    <jqwik.version>1.9.3</jqwik.version>
-    <jedis.version>7.0.0</jedis.version>
-    <lettuce.version>7.0.0.RELEASE</lettuce.version>
-    <bucket4j.version>8.15.0</bucket4j.version>
-    <redisson.version>4.1.0</redisson.version>
-    <spring-data.version>4.0.9</spring-data.version>
-    <spring-session.version>4.0.6</spring-session.version>
-    <helm.version>0.0.19</helm.version>
-    <kubernetes-client.version>7.5.2</kubernetes-client.version>
-    <testcontainers.version>2.0.3</testcontainers.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <junit.version>5.14.5</junit.version>
+    <archunit.version>1.5.1</archunit.version>
+    <jqwik.version>1.10.1</jqwik.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <bucket4j.version>8.19.0</bucket4j.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring-data.version>4.2.1</spring-data.version>
+    <spring-session.version>4.2.0</spring-session.version>
+    <helm.version>0.0.21</helm.version>
+    <kubernetes-client.version>8.0.0</kubernetes-client.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
 
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.4</surefire-plugin.version>
-    <toolchains-plugin.version>3.2.0</toolchains-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
+    <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <exec-plugin.version>3.6.4</exec-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
-    <error-prone.version>2.50.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <!-- The data-flow libraries that these versions of Error Prone and NullAway name in their POMs. -->
     <dataflow-errorprone.version>3.41.0-eisop1</dataflow-errorprone.version>
     <dataflow-nullaway.version>4.3.1</dataflow-nullaway.version>
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- Tests with these tags run only with `mvn verify -Plong`. Other builds also run only every n-th mutation variant. -->
     <tests.left.out>long</tests.left.out>
@@ -166,7 +167,7 @@
         <groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <!-- Regular expressions in JSONPath filters, in linear time. -->
+      <!-- Regular expressions in JSONPath filters, in linear time. Logged writes use them, so the version must keep its Unicode tables; 1.9 has others. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <!-- Search: Snowball stemmers, Double Metaphone, and sets of matching documents. -->
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
@@ -198,6 +199,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
 
+      <!-- JUnit stays at 5, because jqwik's engine is built for its platform. -->
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Checks the architecture rules. -->
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version><scope>test</scope></dependency>
@@ -332,6 +334,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${enforcer-plugin.version}</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Pontoon needs Maven 3.10 or newer: https://maven.apache.org/download.cgi</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The formatter must read Java 25, so it runs on the JDK that compiles and not inside Maven. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -408,7 +429,7 @@
         <executions>
           <execution>
             <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
+            <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>
           </execution>
         </executions>
       </plugin>

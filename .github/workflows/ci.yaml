@@ -11,8 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the linter and the upgrade tests need the released commits
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: ./.github/actions/tools
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
       - run: ops/skipped-tests --fail # A release runs this job too.

@@ -28,8 +28,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the linter and the upgrade tests need the released commits
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: ./.github/actions/tools
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/install --long
       - if: matrix.part == 'network' || matrix.part == 'full-disk' # they create namespaces, or mount volumes
@@ -48,8 +47,7 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: ./.github/actions/tools
       # The seeds start from the clock, so each run has new worlds.
       - run: mkdir traces && ops/pontoon simulate --seeds 1000 --minutes 1 --keep-going --trace traces
         timeout-minutes: 220 # ends before the job's time limit, which would skip the upload
@@ -62,8 +60,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the upgrade tests need the released charts
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: ./.github/actions/tools
       - uses: azure/setup-helm@v5
       - uses: helm/kind-action@v1
         with: {cluster_name: kind}

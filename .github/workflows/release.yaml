@@ -16,8 +16,7 @@ jobs:
     permissions: {contents: write, packages: write}
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: ./.github/actions/tools
       - uses: azure/setup-helm@v5
       - run: ops/set-version --check "$GITHUB_REF_NAME"
       - run: echo "RELEASE_IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"

@@ -15,7 +15,7 @@
 #     --rounds N          measurements of each workload; the one with the median ratio is printed, and the range (1)
 #     --warm-up N         seconds after which the warm-up ends even if the JIT compilers are still busy (120); 0 skips it
 #     --commands N        SETs that the pipe workloads load (1000000)
-# Needs: apt-get install redis-server redis-tools npm ruby-sidekiq python3-celery python3-redis
+# Needs Node.js 26, and: apt-get install redis-server redis-tools ruby-sidekiq python3-celery python3-redis
 set -euo pipefail
 unset CDPATH
 

@@ -8,7 +8,7 @@
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each case ends with FLUSHALL
 # A case is an executable file in large/. It gets a port and a scale as arguments and the servers' process ids in $SERVER_PIDS, and prints
 # lines of a label, a tab and a number for which less is better.
-# Needs: apt-get install redis-server redis-tools npm python3
+# Needs Node.js 26, and: apt-get install redis-server redis-tools python3
 set -euo pipefail
 unset CDPATH
 

@@ -4,6 +4,6 @@
   <parent><groupId>io.pontoon.apps</groupId><artifactId>search</artifactId><version>1</version></parent>
   <artifactId>langchain4j</artifactId>
   <dependencies>
-    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-community-redis</artifactId><version>1.11.0-beta19</version></dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-community-redis</artifactId><version>1.13.0-beta23</version></dependency>
   </dependencies>
 </project>

@@ -4,6 +4,6 @@
   <parent><groupId>io.pontoon.apps</groupId><artifactId>search</artifactId><version>1</version></parent>
   <artifactId>spring-ai</artifactId>
   <dependencies>
-    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-redis-store</artifactId><version>1.1.3</version></dependency>
+    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-redis-store</artifactId><version>2.0.0</version></dependency>
   </dependencies>
 </project>

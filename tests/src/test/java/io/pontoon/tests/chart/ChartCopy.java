@@ -1,6 +1,5 @@
 package io.pontoon.tests.chart;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.Helm;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
 
 /** A copy of the chart in which the test's pod is no hook, because the library renders no hooks. */
 final class ChartCopy {
@@ -106,7 +106,7 @@ final class ChartCopy {
 
   JsonNode only(String kind, String... values) {
     return objects(values).stream()
-        .filter(object -> object.get("kind").asText().equals(kind))
+        .filter(object -> object.get("kind").asString().equals(kind))
         .findFirst()
         .orElseThrow();
   }
@@ -120,7 +120,7 @@ final class ChartCopy {
 
   private static void addPods(JsonNode node, Map<String, JsonNode> pods) {
     if (node.path("spec").has("containers")) {
-      String component = node.at("/metadata/labels/app.kubernetes.io~1component").asText();
+      String component = node.at("/metadata/labels/app.kubernetes.io~1component").asString();
       if (pods.put(component, node) != null) {
         throw new AssertionError("two pods are the component " + component);
       }

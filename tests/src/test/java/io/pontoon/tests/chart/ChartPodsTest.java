@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The rules that hold for every pod of the chart. */
 @Tag("integration")
@@ -135,7 +135,7 @@ final class ChartPodsTest {
         (name, pod) -> {
           JsonNode container = pod.at("/spec/containers/0");
           for (String path : List.of("/requests/cpu", "/requests/memory", "/limits/memory")) {
-            assertTrue(container.at("/resources" + path).isTextual(), name + " lacks " + path);
+            assertTrue(container.at("/resources" + path).isString(), name + " lacks " + path);
           }
           assertTrue(pod.at("/spec/securityContext/runAsNonRoot").asBoolean(), name);
           assertTrue(container.at("/securityContext/readOnlyRootFilesystem").asBoolean(), name);
@@ -160,12 +160,12 @@ final class ChartPodsTest {
         List.of(values),
         (name, pod) -> {
           JsonNode labels = pod.at("/metadata/labels");
-          assertEquals("a", pod.at("/metadata/annotations/team").asText(), name);
-          assertEquals("b", labels.path("team").asText(), name);
-          assertEquals("own", labels.path("app.kubernetes.io/version").asText(), name);
-          assertEquals("pontoon", labels.path("app.kubernetes.io/name").asText(), name);
-          assertEquals("private", pod.at("/spec/imagePullSecrets/0/name").asText(), name);
-          assertEquals("pontoon:20270104", pod.at("/spec/containers/0/image").asText(), name);
+          assertEquals("a", pod.at("/metadata/annotations/team").asString(), name);
+          assertEquals("b", labels.path("team").asString(), name);
+          assertEquals("own", labels.path("app.kubernetes.io/version").asString(), name);
+          assertEquals("pontoon", labels.path("app.kubernetes.io/name").asString(), name);
+          assertEquals("private", pod.at("/spec/imagePullSecrets/0/name").asString(), name);
+          assertEquals("pontoon:20270104", pod.at("/spec/containers/0/image").asString(), name);
         });
   }
 

@@ -1,8 +1,5 @@
 package io.pontoon.tests.chart;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.NodeConfig;
@@ -18,6 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Generates the Helm chart's descriptions of the server's settings, with one line for each setting.
@@ -117,22 +117,21 @@ final class ChartSettings {
   String rules() {
     SortedMap<String, Map<String, Long>> suffixes = new TreeMap<>();
     List<String> lines = new ArrayList<>();
-    kinds.forEach(
-        (name, kind) -> {
-          ValueKind.Syntax syntax = kind.syntax();
-          ObjectNode rule = JsonNodeFactory.instance.objectNode();
-          if (!syntax.suffixes().isEmpty()) {
-            rule.put("min", syntax.min()).put("max", syntax.max()).put("unit", kind.unit());
-            if (syntax.suffixes().size() > 1) {
-              suffixes.put(kind.unit(), new TreeMap<>(syntax.suffixes()));
-            }
-          } else if ("off".matches(syntax.pattern()) && !"false".matches(syntax.pattern())) {
-            rule.put("onOff", true);
-          }
-          if (!rule.isEmpty()) {
-            lines.add("  \"" + name + "\": " + rule);
-          }
-        });
+    kinds.forEach((name, kind) -> {
+      ValueKind.Syntax syntax = kind.syntax();
+      ObjectNode rule = JsonNodeFactory.instance.objectNode();
+      if (!syntax.suffixes().isEmpty()) {
+        rule.put("min", syntax.min()).put("max", syntax.max()).put("unit", kind.unit());
+        if (syntax.suffixes().size() > 1) {
+          suffixes.put(kind.unit(), new TreeMap<>(syntax.suffixes()));
+        }
+      } else if ("off".matches(syntax.pattern()) && !"false".matches(syntax.pattern())) {
+        rule.put("onOff", true);
+      }
+      if (!rule.isEmpty()) {
+        lines.add("  \"" + name + "\": " + rule);
+      }
+    });
     return "{\n \"suffixes\": "
         + JsonNodeFactory.instance.pojoNode(suffixes)
         + ",\n \"settings\": {\n"

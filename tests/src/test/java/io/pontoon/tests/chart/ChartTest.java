@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.InstallCommand;
 import com.marcnuri.helm.TemplateCommand;
@@ -57,6 +54,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the chart makes of its values: what Kubernetes takes, and what complaints of others taught.
@@ -351,19 +351,19 @@ class ChartTest {
             .map(document -> new KubernetesSerialization().unmarshal(document, JsonNode.class))
             .findFirst()
             .get();
-    assertEquals("monitoring", rule.at("/metadata/labels/release").asText());
-    assertEquals("b", rule.at("/metadata/annotations/team").asText());
+    assertEquals("monitoring", rule.at("/metadata/labels/release").asString());
+    assertEquals("b", rule.at("/metadata/annotations/team").asString());
     JsonNode all =
         new KubernetesSerialization()
             .unmarshal(Files.readString(CHART.resolve("files/alerts.yaml")), JsonNode.class);
     List<JsonNode> wanted = new ArrayList<>();
     all.at("/groups/0/rules").forEach(wanted::add);
-    assertTrue(wanted.removeIf(one -> one.get("alert").asText().equals("PontoonRestarts")));
-    assertTrue(wanted.removeIf(one -> one.get("alert").asText().equals("PontoonMirrorBehind")));
+    assertTrue(wanted.removeIf(one -> one.get("alert").asString().equals("PontoonRestarts")));
+    assertTrue(wanted.removeIf(one -> one.get("alert").asString().equals("PontoonMirrorBehind")));
     List<JsonNode> rules = new ArrayList<>();
     String own = "namespace=\"shop\",service=\"db-pontoon-metrics\"";
     for (JsonNode one : rule.at("/spec/groups/0/rules")) {
-      String expression = one.get("expr").asText();
+      String expression = one.get("expr").asString();
       assertFalse(
           Pattern.compile("\\b(pontoon|process)_\\w++(?!\\{" + own + ")")
               .matcher(expression)
@@ -450,10 +450,9 @@ class ChartTest {
                 "shop"));
     String routers =
         objects(rendered).stream()
-            .filter(
-                one ->
-                    one.getKind().equals("NetworkPolicy")
-                        && one.getMetadata().getName().endsWith("routers"))
+            .filter(one ->
+                one.getKind().equals("NetworkPolicy")
+                    && one.getMetadata().getName().endsWith("routers"))
             .findFirst()
             .get()
             .toString();
@@ -928,7 +927,7 @@ class ChartTest {
     assertEquals("[\"pontoon-peer\"]", asked.get(1).get("dnsNames").toString());
     assertTrue(asked.get(1).get("usages").toString().contains("client auth"));
     for (JsonNode one : asked) {
-      String secret = "secretName: " + one.get("secretName").asText();
+      String secret = "secretName: " + one.get("secretName").asString();
       assertTrue(rendered.indexOf(secret) < rendered.lastIndexOf(secret), secret);
     }
   }

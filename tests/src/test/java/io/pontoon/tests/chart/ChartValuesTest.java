@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.pontoon.common.command.option.ConfigOption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Values that cannot work are refused, doubtful ones get a warning, and old ones keep working. */
 @Tag("integration")
@@ -83,7 +83,7 @@ final class ChartValuesTest {
     return chart
         .only("StatefulSet", values)
         .at("/metadata/annotations/pontoon.io~1warnings")
-        .asText();
+        .asString();
   }
 
   @Test
@@ -168,9 +168,9 @@ final class ChartValuesTest {
   })
   void everyReleaseNameGivesValidNames(String release, String base) {
     for (JsonNode object : chart.named(release).objects(ALL_PODS)) {
-      String name = object.at("/metadata/name").textValue();
+      String name = object.at("/metadata/name").stringValue();
       assertTrue(name.startsWith(base) && name.matches("[a-z][a-z0-9-]{0,62}"), name);
-      object.at("/metadata/labels").forEach(label -> assertTrue(label.isTextual(), name));
+      object.at("/metadata/labels").forEach(label -> assertTrue(label.isString(), name));
     }
     assertEquals(release.length() > 40, warnings().contains("fullnameOverride"));
   }
@@ -184,7 +184,7 @@ final class ChartValuesTest {
     };
     String notes = chart.on(version).notes(values);
     assertFalse(notes.contains("WARNING") || notes.contains("is off"), notes);
-    List<String> kinds = chart.objects(values).stream().map(o -> o.get("kind").asText()).toList();
+    List<String> kinds = chart.objects(values).stream().map(o -> o.get("kind").asString()).toList();
     assertTrue(
         kinds.containsAll(List.of("ClusterRole", "CronJob", "PrometheusRule", "ServiceMonitor")));
     assertTrue(chart.pods(values).get("node").toString().contains("DoNotSchedule"));

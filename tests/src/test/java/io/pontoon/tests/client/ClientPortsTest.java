@@ -43,6 +43,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 class ClientPortsTest {
   private static final Duration SOON = Await.PATIENCE;
   private static final int TIMEOUT = RespConnection.ANSWER_WITHIN_MILLIS;

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.AbstractTransaction;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.bloom.BFInsertParams;
@@ -46,19 +47,21 @@ class JedisModulesTest {
   private static final Path2 LIST = Path2.of("$.list");
   private static final Path2 N = Path2.of("$.n");
 
-  static JedisPooled connect(Target target, RedisProtocol protocol) {
-    return new JedisPooled(
-        new HostAndPort("127.0.0.1", target.port()),
-        DefaultJedisClientConfig.builder()
-            .protocol(protocol)
-            .timeoutMillis((int) Await.PATIENCE.toMillis())
-            .build());
+  static RedisClient connect(Target target, RedisProtocol protocol) {
+    return RedisClient.builder()
+        .hostAndPort(new HostAndPort("127.0.0.1", target.port()))
+        .clientConfig(
+            DefaultJedisClientConfig.builder()
+                .protocol(protocol)
+                .timeoutMillis((int) Await.PATIENCE.toMillis())
+                .build())
+        .build();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})
   void documents(RedisProtocol protocol, Target target) {
-    try (JedisPooled jedis = connect(target, protocol)) {
+    try (RedisClient jedis = connect(target, protocol)) {
       assertEquals("OK", jedis.jsonSet("doc", "{\"s\":\"é\",\"n\":2,\"on\":true,\"list\":[1,2]}"));
       assertNull(jedis.jsonSet("doc", N, 1, JsonSetParams.jsonSetParams().nx()));
       assertEquals("[2]", jedis.jsonGet("doc", N).toString());
@@ -87,7 +90,7 @@ class JedisModulesTest {
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})
   void bloomFilters(RedisProtocol protocol, Target target) {
-    try (JedisPooled jedis = connect(target, protocol)) {
+    try (RedisClient jedis = connect(target, protocol)) {
       assertEquals("OK", jedis.bfReserve("filter", 0.001, 1000));
       assertTrue(jedis.bfAdd("filter", "a"));
       assertEquals(List.of(false, true), jedis.bfMAdd("filter", "a", "b"));
@@ -111,7 +114,11 @@ class JedisModulesTest {
     return words.toArray(String[]::new);
   }
 
-  private static void assertAll(String value, JedisPooled jedis) {
+  private static void multiSet(RedisClient jedis, String[] triples) {
+    jedis.executeCommand(new CommandArguments(MSET).addObjects(List.of(triples)));
+  }
+
+  private static void assertAll(String value, RedisClient jedis) {
     assertEquals(
         List.of("[" + value + "]"),
         jedis.jsonMGet(N, KEYS).stream().map(String::valueOf).distinct().toList());
@@ -121,11 +128,10 @@ class JedisModulesTest {
   void multiSetChangesAllGroupsOrNone(Target target) {
     String[] failing = triples("$.n", "9", "none", "$.n", "9");
     String script = "return redis.pcall('JSON.MSET', unpack(ARGV))";
-    try (JedisPooled jedis = connect(target, RedisProtocol.RESP2)) {
-      jedis.sendCommand(MSET, triples("$", "{\"n\":1}"));
-      assertThrows(JedisDataException.class, () -> jedis.sendCommand(MSET, failing));
-      assertThrows(
-          JedisDataException.class, () -> jedis.sendCommand(MSET, triples("$.n", "9", "none")));
+    try (RedisClient jedis = connect(target, RedisProtocol.RESP2)) {
+      multiSet(jedis, triples("$", "{\"n\":1}"));
+      assertThrows(JedisDataException.class, () -> multiSet(jedis, failing));
+      assertThrows(JedisDataException.class, () -> multiSet(jedis, triples("$.n", "9", "none")));
       assertThrows(JedisDataException.class, () -> jedis.eval(script, 0, failing));
       assertAll("1", jedis);
       assertEquals("OK", jedis.eval(script, 0, triples("$.n", "2")));
@@ -145,7 +151,7 @@ class JedisModulesTest {
   @Test
   void aPagedDocumentIsRenamedThroughAllGroups(Target target) {
     String list = IntStream.range(0, 60_000).boxed().toList().toString();
-    try (JedisPooled jedis = connect(target, RedisProtocol.RESP2)) {
+    try (RedisClient jedis = connect(target, RedisProtocol.RESP2)) {
       jedis.jsonSet(KEYS[0], "{\"list\":" + list + "}");
       for (int i = 1; i < 6; i++) {
         jedis.rename(KEYS[i - 1], KEYS[i]);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.bloom.CFInsertParams;
 import redis.clients.jedis.bloom.CFReserveParams;
@@ -32,7 +32,7 @@ class JedisSketchesTest {
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})
   void filtersAndCounts(RedisProtocol protocol, Target target) {
-    try (JedisPooled jedis = JedisModulesTest.connect(target, protocol)) {
+    try (RedisClient jedis = JedisModulesTest.connect(target, protocol)) {
       assertEquals("OK", jedis.cfReserve("f", 100, new CFReserveParams().bucketSize(4)));
       assertTrue(jedis.cfAdd("f", "x"));
       assertFalse(jedis.cfAddNx("f", "x"));
@@ -72,7 +72,7 @@ class JedisSketchesTest {
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})
   void digests(RedisProtocol protocol, Target target) {
-    try (JedisPooled jedis = JedisModulesTest.connect(target, protocol)) {
+    try (RedisClient jedis = JedisModulesTest.connect(target, protocol)) {
       for (int i = 0; i < KEYS.length; i++) {
         jedis.tdigestCreate(KEYS[i], 200);
         jedis.tdigestAdd(KEYS[i], i);

@@ -40,6 +40,7 @@ import redis.clients.jedis.resps.ScanResult;
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 class JedisTest {
   private static Jedis open(Target target) {
     return new Jedis("127.0.0.1", target.port(), RespConnection.ANSWER_WITHIN_MILLIS);
@@ -142,14 +143,13 @@ class JedisTest {
       List<Future<?>> all = new ArrayList<>();
       for (int t = 0; t < 16; t++) {
         all.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 100; i++) {
-                    try (Jedis jedis = pool.getResource()) {
-                      jedis.incr("shared");
-                    }
-                  }
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 100; i++) {
+                try (Jedis jedis = pool.getResource()) {
+                  jedis.incr("shared");
+                }
+              }
+            }));
       }
       for (Future<?> one : all) {
         one.get();

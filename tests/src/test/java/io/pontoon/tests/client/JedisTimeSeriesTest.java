@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.timeseries.AggregationType;
 import redis.clients.jedis.timeseries.TSAlterParams;
@@ -29,7 +29,7 @@ class JedisTimeSeriesTest {
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})
   void everyCommand(RedisProtocol protocol, Target target) {
-    try (JedisPooled jedis = JedisModulesTest.connect(target, protocol)) {
+    try (RedisClient jedis = JedisModulesTest.connect(target, protocol)) {
       jedis.tsCreate("raw", TSCreateParams.createParams().labels(Map.of("room", "a")));
       jedis.tsAlter("raw", TSAlterParams.alterParams().retention(1000));
       jedis.tsCreate("sums");

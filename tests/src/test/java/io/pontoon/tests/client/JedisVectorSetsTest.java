@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.params.VAddParams;
 import redis.clients.jedis.params.VSimParams;
@@ -27,7 +27,7 @@ class JedisVectorSetsTest {
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})
   void everyCommand(RedisProtocol protocol, Target target) {
-    try (JedisPooled jedis = JedisModulesTest.connect(target, protocol)) {
+    try (RedisClient jedis = JedisModulesTest.connect(target, protocol)) {
       float[] east = {2, 0};
       assertTrue(jedis.vadd("v", east, "east"));
       assertTrue(

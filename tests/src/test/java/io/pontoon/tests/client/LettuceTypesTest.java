@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 class LettuceTypesTest {
   @ParameterizedTest
   @EnumSource(names = {"RESP2", "RESP3"})

@@ -43,18 +43,21 @@ import redis.clients.jedis.csc.CacheFactory;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 @Tag("long")
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 class ListeningLibrariesTest {
   @Test
   void jedisReadsFromItsCacheUntilAKeyChanges(Target target) {
     try (RespConnection other = target.connect();
         UnifiedJedis jedis =
-            new UnifiedJedis(
-                new HostAndPort("127.0.0.1", target.port()),
-                DefaultJedisClientConfig.builder()
-                    .resp3()
-                    .timeoutMillis(RespConnection.ANSWER_WITHIN_MILLIS)
-                    .build(),
-                CacheFactory.getCache(CacheConfig.builder().maxSize(1000).build()))) {
+            redis.clients.jedis.RedisClient.builder()
+                .hostAndPort(new HostAndPort("127.0.0.1", target.port()))
+                .clientConfig(
+                    DefaultJedisClientConfig.builder()
+                        .resp3()
+                        .timeoutMillis(RespConnection.ANSWER_WITHIN_MILLIS)
+                        .build())
+                .cache(CacheFactory.getCache(CacheConfig.builder().maxSize(1000).build()))
+                .build()) {
       for (int i = 0; i < 100; i++) {
         String value = Integer.toString(i);
         jedis.set("own", value);
@@ -101,11 +104,9 @@ class ListeningLibrariesTest {
       template.afterPropertiesSet();
       RedisIndexedSessionRepository sessions = new RedisIndexedSessionRepository(template);
       Set<String> heard = ConcurrentHashMap.newKeySet();
-      sessions.setApplicationEventPublisher(
-          event ->
-              heard.add(
-                  event.getClass().getSimpleName()
-                      + ((AbstractSessionEvent) event).getSessionId()));
+      sessions.setApplicationEventPublisher(event ->
+          heard.add(
+              event.getClass().getSimpleName() + ((AbstractSessionEvent) event).getSessionId()));
       listeners.setConnectionFactory(connections);
       listeners.setMaxSubscriptionRegistrationWaitingTime(Await.PATIENCE.toMillis());
       listeners.addMessageListener(

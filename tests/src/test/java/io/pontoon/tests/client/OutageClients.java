@@ -29,6 +29,7 @@ import redis.clients.jedis.JedisPool;
  * Applications that create their client once and then repeat a small task, whatever fails. Each
  * reports "connecting", and then "ok" or a failure for each round.
  */
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 final class OutageClients implements AutoCloseable {
   static final List<String> ALL = List.of("bullmq", "redis-py", "jedis", "lettuce", "sidekiq");
 

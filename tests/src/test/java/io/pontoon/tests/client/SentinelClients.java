@@ -32,6 +32,7 @@ import redis.clients.jedis.JedisSentinelPool;
 
 /** Six libraries that find their router by Sentinel, and send commands until they are closed. */
 @NullMarked
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 final class SentinelClients implements AutoCloseable {
   private static final String NAME = "mymaster";
   private static final List<String> OF_MASTER =
@@ -85,13 +86,12 @@ final class SentinelClients implements AutoCloseable {
     processes.add(process);
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () ->
-                process
-                    .inputReader(StandardCharsets.UTF_8)
-                    .lines()
-                    .map(line -> line.split(" ", 2))
-                    .forEach(words -> results.put(words[0], words[words.length - 1])));
+        .start(() ->
+            process
+                .inputReader(StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .forEach(words -> results.put(words[0], words[words.length - 1])));
   }
 
   /**
@@ -133,17 +133,16 @@ final class SentinelClients implements AutoCloseable {
   private void repeat(String client, Supplier<String> command) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              while (!isClosed) {
-                try {
-                  results.put(client, command.get().replaceAll("(?s).* (laddr=\\S+).*", "$1"));
-                } catch (RuntimeException failed) {
-                  results.put(client, "failed: " + failed);
-                }
-                Await.elapse(Duration.ofMillis(200));
-              }
-            });
+        .start(() -> {
+          while (!isClosed) {
+            try {
+              results.put(client, command.get().replaceAll("(?s).* (laddr=\\S+).*", "$1"));
+            } catch (RuntimeException failed) {
+              results.put(client, "failed: " + failed);
+            }
+            Await.elapse(Duration.ofMillis(200));
+          }
+        });
   }
 
   /**

@@ -42,6 +42,7 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Routers as Sentinels, beside one node in this process. */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 final class SentinelTest {
   private static final String NAME = "mymaster";
 
@@ -98,11 +99,10 @@ final class SentinelTest {
         Await.PATIENCE,
         () ->
             sentinels.stream()
-                .allMatch(
-                    port ->
-                        master(port).equals("" + master)
-                            && ask(port, "SENTINEL SENTINELS " + NAME).parts().size()
-                                == sentinels.size() - 1));
+                .allMatch(port ->
+                    master(port).equals("" + master)
+                        && ask(port, "SENTINEL SENTINELS " + NAME).parts().size()
+                            == sentinels.size() - 1));
   }
 
   @Test

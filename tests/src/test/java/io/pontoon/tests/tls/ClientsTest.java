@@ -42,6 +42,7 @@ import redis.clients.jedis.Jedis;
 
 /** Clients over TLS: as they are without, and those that are not let in. */
 @Tag("integration")
+@SuppressWarnings("deprecation") // Existing applications use the older interfaces of the clients.
 class ClientsTest {
   private static OneNode cluster;
   private static Router router;

@@ -259,14 +259,13 @@ public final class Router implements AutoCloseable {
         Thread.ofPlatform()
             .name("warm-up")
             .daemon()
-            .unstarted(
-                () -> {
-                  try {
-                    RouterWarmUp.run(core, config.get(RouterConfig.WARM_UP_MAX), () -> !warmingUp);
-                  } finally {
-                    warmingUp = false;
-                  }
-                });
+            .unstarted(() -> {
+              try {
+                RouterWarmUp.run(core, config.get(RouterConfig.WARM_UP_MAX), () -> !warmingUp);
+              } finally {
+                warmingUp = false;
+              }
+            });
     core.ready().thenRun(thread::start);
   }
 

@@ -229,12 +229,11 @@ public final class RouterCore {
     AccessControl access = new AccessControl(config, ports.clock(), ports.background());
     access
         .users()
-        .onChange(
-            () -> {
-              if (access.users().current().isKnown()) {
-                usersKnown.complete(null);
-              }
-            });
+        .onChange(() -> {
+          if (access.users().current().isKnown()) {
+            usersKnown.complete(null);
+          }
+        });
     return access;
   }
 

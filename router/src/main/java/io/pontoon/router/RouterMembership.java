@@ -99,12 +99,11 @@ final class RouterMembership {
                     ports.loops().getFirst(),
                     ports.clock(),
                     config.get(RouterConfig.CLUSTER_NODES).stream().map(NodeAddress::id).toList()));
-    joined.onChange(
-        member -> {
-          if (knowsMore(member)) {
-            ports.loops().getFirst().schedule(() -> ask(member, newer), MAP_WAIT_NANOS);
-          }
-        });
+    joined.onChange(member -> {
+      if (knowsMore(member)) {
+        ports.loops().getFirst().schedule(() -> ask(member, newer), MAP_WAIT_NANOS);
+      }
+    });
     membership = joined;
     follow();
   }

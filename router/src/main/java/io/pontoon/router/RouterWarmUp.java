@@ -69,12 +69,11 @@ final class RouterWarmUp {
     WarmUp warmUp = new WarmUp(Clock.system(), maxMillis);
     try {
       long rounds =
-          onScratchCluster(
-              () ->
-                  warmUp.isWarm()
-                      || isStopping.getAsBoolean()
-                      || isNeeded(real)
-                      || commands(real) > REAL_COMMANDS_MAX);
+          onScratchCluster(() ->
+              warmUp.isWarm()
+                  || isStopping.getAsBoolean()
+                  || isNeeded(real)
+                  || commands(real) > REAL_COMMANDS_MAX);
       log.info("the warm-up has ended after {} rounds", rounds);
     } catch (IOException | StartupException | UncheckedIOException | CompletionException failed) {
       log.warn("the warm-up has failed, so the first commands are slower: {}", failed.toString());
@@ -110,14 +109,13 @@ final class RouterWarmUp {
     RouterLoop loop = real.clientGateway().loops().getFirst();
     ClusterClient cluster = loop.clusterClient();
     loop.waking()
-        .execute(
-            () -> {
-              if (cluster.admin().prefersTotals()) {
-                cluster.admin().askTotals(answer::complete);
-              } else {
-                cluster.admin().askStatus(answer::complete);
-              }
-            });
+        .execute(() -> {
+          if (cluster.admin().prefersTotals()) {
+            cluster.admin().askTotals(answer::complete);
+          } else {
+            cluster.admin().askStatus(answer::complete);
+          }
+        });
     ClusterStatus status = answer.completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS).join();
     return status != null
         && status.nodes().stream().mapToLong(node -> work(node.status())).sum() >= USED_FROM;

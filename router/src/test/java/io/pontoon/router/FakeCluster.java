@@ -155,10 +155,9 @@ public final class FakeCluster implements AutoCloseable {
                 : clusterMap.founded(clusterMap.settings().with(options)));
     clusterMap
         .groups()
-        .forEach(
-            info ->
-                groups.computeIfAbsent(info.id(), id -> new Group()).leader =
-                    info.replicas().getFirst().node());
+        .forEach(info ->
+            groups.computeIfAbsent(info.id(), id -> new Group()).leader =
+                info.replicas().getFirst().node());
   }
 
   public RouterConfig config() {

@@ -29,10 +29,9 @@ public final class FakeStatus {
             ? List.of()
             : nodes.stream()
                 .filter(other -> other.id() != leader)
-                .map(
-                    other ->
-                        new ReplicaStatus.Follower(
-                            other.id(), other.id(), true, true, "replicate", match(other.id())))
+                .map(other ->
+                    new ReplicaStatus.Follower(
+                        other.id(), other.id(), true, true, "replicate", match(other.id())))
                 .toList();
     long own = node == leader ? LAST : match(node);
     return new ReplicaStatus(

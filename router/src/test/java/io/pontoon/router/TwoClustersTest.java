@@ -32,12 +32,11 @@ class TwoClustersTest {
   private RouterConfig splitCluster() {
     NodeAddress first = empty.config().get(RouterConfig.CLUSTER_NODES).getFirst();
     empty.editMap(map -> map.next(0xe));
-    original.editMap(
-        map -> {
-          List<NodeInfo> nodes = new ArrayList<>(map.nodes());
-          nodes.set(0, new NodeInfo(1, first.host(), first.port(), ""));
-          return map.next(nodes, map.groups()).next(0xa);
-        });
+    original.editMap(map -> {
+      List<NodeInfo> nodes = new ArrayList<>(map.nodes());
+      nodes.set(0, new NodeInfo(1, first.host(), first.port(), ""));
+      return map.next(nodes, map.groups()).next(0xa);
+    });
     List<NodeAddress> all = new ArrayList<>(original.config().get(RouterConfig.CLUSTER_NODES));
     all.set(0, first);
     return empty

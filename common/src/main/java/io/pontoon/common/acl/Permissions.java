@@ -194,10 +194,9 @@ public final class Permissions {
       CommandSpec spec, Args args, List<String> prefixes, boolean writes) {
     return unrestricted
         || selectors.stream()
-            .anyMatch(
-                selector ->
-                    prefixes.stream()
-                        .allMatch(each -> selector.coversPrefix(spec, args, each, writes)));
+            .anyMatch(selector ->
+                prefixes.stream()
+                    .allMatch(each -> selector.coversPrefix(spec, args, each, writes)));
   }
 
   /** Whether the user may stay subscribed to a channel or pattern. */

@@ -204,12 +204,11 @@ public final class Selector {
     return commands.allows(spec, args)
         && (allKeys
             || keys.stream()
-                .anyMatch(
-                    own ->
-                        (own.access & needed) != 0
-                            && own.text.endsWith("*")
-                            && !own.text.endsWith("\\*")
-                            && Glob.matches(own.text, prefix)));
+                .anyMatch(own ->
+                    (own.access & needed) != 0
+                        && own.text.endsWith("*")
+                        && !own.text.endsWith("\\*")
+                        && Glob.matches(own.text, prefix)));
   }
 
   boolean readsKey(String key) {

@@ -48,10 +48,9 @@ public record UserChange(long found, List<Users.Entry> set, List<String> removed
   public boolean isShownBy(Users users) {
     return removed.stream().allMatch(name -> users.find(name) == null)
         && set.stream()
-            .allMatch(
-                wanted ->
-                    users.find(wanted.name()) instanceof Users.Entry entry
-                        && entry.rules().equals(wanted.rules()))
+            .allMatch(wanted ->
+                users.find(wanted.name()) instanceof Users.Entry entry
+                    && entry.rules().equals(wanted.rules()))
         && (seed.equals(Users.Seed.NONE) || users.seed().fingerprint().equals(seed.fingerprint()));
   }
 }

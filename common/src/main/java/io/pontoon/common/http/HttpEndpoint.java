@@ -151,14 +151,13 @@ public final class HttpEndpoint implements AutoCloseable {
   public static void promote(Channel client) {
     client
         .eventLoop()
-        .execute(
-            () -> {
-              HttpConnection connection = client.pipeline().get(HttpConnection.class);
-              if (connection != null) {
-                client.config().setAllocator(ByteBufAllocator.DEFAULT);
-                connection.promote();
-              }
-            });
+        .execute(() -> {
+          HttpConnection connection = client.pipeline().get(HttpConnection.class);
+          if (connection != null) {
+            client.config().setAllocator(ByteBufAllocator.DEFAULT);
+            connection.promote();
+          }
+        });
   }
 
   public int port() {

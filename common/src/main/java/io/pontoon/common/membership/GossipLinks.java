@@ -64,14 +64,13 @@ final class GossipLinks {
 
   /** May be called on any thread. */
   void send(int node, GossipFrame frame, boolean isProbe) {
-    loop.execute(
-        () -> {
-          OnDemandLink link = link(node, isProbe ? LINKS_MAX : RUMOR_LINKS_MAX);
-          ByteBuf written = link == null ? null : frame.write(HEAP);
-          if (link == null || written == null || !link.send(written)) {
-            dropped.run();
-          }
-        });
+    loop.execute(() -> {
+      OnDemandLink link = link(node, isProbe ? LINKS_MAX : RUMOR_LINKS_MAX);
+      ByteBuf written = link == null ? null : frame.write(HEAP);
+      if (link == null || written == null || !link.send(written)) {
+        dropped.run();
+      }
+    });
   }
 
   private @Nullable OnDemandLink link(int node, int linksMax) {

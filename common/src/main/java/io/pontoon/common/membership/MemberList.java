@@ -54,18 +54,16 @@ public final class MemberList {
   /** The nodes of the cluster by now. Returns the names of those that are forgotten. */
   public List<String> nodes(Collection<Integer> ids) {
     nodes = new TreeSet<>(ids);
-    return forget(
-        member ->
-            !Member.isRouter(member.name())
-                && !isUp(member)
-                && !nodes.contains(Math.toIntExact(member.id())));
+    return forget(member ->
+        !Member.isRouter(member.name())
+            && !isUp(member)
+            && !nodes.contains(Math.toIntExact(member.id())));
   }
 
   /** Routers that ended so long ago are forgotten; returns their names. */
   List<String> forgetRouters(long before) {
-    return forget(
-        member ->
-            Member.isRouter(member.name()) && !isUp(member) && member.sinceNanos() - before < 0);
+    return forget(member ->
+        Member.isRouter(member.name()) && !isUp(member) && member.sinceNanos() - before < 0);
   }
 
   private List<String> forget(Predicate<Member> which) {

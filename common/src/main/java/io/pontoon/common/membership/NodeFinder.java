@@ -83,13 +83,12 @@ public final class NodeFinder {
    */
   public List<Moved> reachedElsewhere() {
     List<Moved> all = new ArrayList<>();
-    reached.forEach(
-        (node, at) -> {
-          HostPort missed = inMap(node);
-          if (missed != null && !missed.equals(at)) {
-            all.add(new Moved(node, missed, at));
-          }
-        });
+    reached.forEach((node, at) -> {
+      HostPort missed = inMap(node);
+      if (missed != null && !missed.equals(at)) {
+        all.add(new Moved(node, missed, at));
+      }
+    });
     return all;
   }
 

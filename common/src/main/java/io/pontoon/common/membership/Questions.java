@@ -54,15 +54,14 @@ public final class Questions {
       var _ =
           CompletableFuture.completedFuture(frame.payload())
               .thenCompose(answerer)
-              .whenComplete(
-                  (reply, failure) -> {
-                    answering.decrementAndGet();
-                    if (failure != null) {
-                      network.drop();
-                    } else {
-                      network.send(way, frame.answer(reply));
-                    }
-                  });
+              .whenComplete((reply, failure) -> {
+                answering.decrementAndGet();
+                if (failure != null) {
+                  network.drop();
+                } else {
+                  network.send(way, frame.answer(reply));
+                }
+              });
     }
   }
 }

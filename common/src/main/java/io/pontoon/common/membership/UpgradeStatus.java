@@ -25,22 +25,19 @@ public record UpgradeStatus(int version, int known, List<String> behind, List<St
   public static UpgradeStatus of(ClusterMap map, List<Member> members) {
     int known =
         members.stream()
-            .filter(
-                member ->
-                    member.state() == Member.State.ALIVE
-                        || (member.role() == Hello.Role.NODE
-                            && map.node((int) member.id()) != null))
+            .filter(member ->
+                member.state() == Member.State.ALIVE
+                    || (member.role() == Hello.Role.NODE && map.node((int) member.id()) != null))
             .mapToInt(member -> ClusterVersion.of(member.about().version()))
             .reduce(ClusterVersion.CURRENT, Math::max);
     List<String> behind = new ArrayList<>();
     for (NodeInfo node : map.nodes()) {
       boolean heard =
           members.stream()
-              .anyMatch(
-                  member ->
-                      member.role() == Hello.Role.NODE
-                          && member.id() == node.id()
-                          && member.state() == Member.State.ALIVE);
+              .anyMatch(member ->
+                  member.role() == Hello.Role.NODE
+                      && member.id() == node.id()
+                      && member.state() == Member.State.ALIVE);
       if (!heard) {
         behind.add("node " + node.id() + " is unreachable");
       }

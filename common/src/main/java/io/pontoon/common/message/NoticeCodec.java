@@ -38,11 +38,10 @@ final class NoticeCodec {
         to.putLong(part.transaction());
         put(to, part.parts(), part.events().size());
         part.events()
-            .forEach(
-                (rank, event) -> {
-                  to.putVarint(rank);
-                  putEvent(to, event);
-                });
+            .forEach((rank, event) -> {
+              to.putVarint(rank);
+              putEvent(to, event);
+            });
       }
       case Notice.Invalidated(String key, long mailbox, long client) -> {
         put(to, INVALIDATED);

@@ -57,9 +57,8 @@ final class Exposition {
       Labels own = own(source);
       source
           .table()
-          .each(
-              (name, label, value) ->
-                  gauges.add(new TableGauge(name, labels(own, name, label), value)));
+          .each((name, label, value) ->
+              gauges.add(new TableGauge(name, labels(own, name, label), value)));
     }
     return gauges;
   }

@@ -204,13 +204,12 @@ public final class MetricsServer implements AutoCloseable {
     }
     String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     if (path.equals("/metrics")) {
-      return onWorker(
-          () -> {
-            if (readers.isThrottled(host, authorization)) {
-              return throttled();
-            }
-            return readers.admits(host, authorization) ? metrics() : unauthorized();
-          });
+      return onWorker(() -> {
+        if (readers.isThrottled(host, authorization)) {
+          return throttled();
+        }
+        return readers.admits(host, authorization) ? metrics() : unauthorized();
+      });
     }
     String missing = path.equals("/ready") ? unready.get() : null;
     if (path.equals("/health") && wantsJson(request)) {
@@ -220,12 +219,11 @@ public final class MetricsServer implements AutoCloseable {
     if (missing == null) {
       return completedStage(say(OK, "ok"));
     }
-    return onWorker(
-        () -> {
-          boolean isAdmitted =
-              authorization == null ? readers.isOpen(host) : readers.admits(host, authorization);
-          return say(SERVICE_UNAVAILABLE, "not ready" + (isAdmitted ? ": " + missing : ""));
-        });
+    return onWorker(() -> {
+      boolean isAdmitted =
+          authorization == null ? readers.isOpen(host) : readers.admits(host, authorization);
+      return say(SERVICE_UNAVAILABLE, "not ready" + (isAdmitted ? ": " + missing : ""));
+    });
   }
 
   private boolean wantsJson(HttpRequest request) {

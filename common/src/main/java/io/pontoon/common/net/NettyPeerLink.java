@@ -156,9 +156,8 @@ final class NettyPeerLink implements PeerLink {
     } else {
       lookup
           .find(host)
-          .whenComplete(
-              (now, failed) ->
-                  loop.execute(() -> openOneOf(failed == null ? now : last(host), next)));
+          .whenComplete((now, failed) ->
+              loop.execute(() -> openOneOf(failed == null ? now : last(host), next)));
     }
   }
 
@@ -188,18 +187,17 @@ final class NettyPeerLink implements PeerLink {
     connecting = attempt.channel();
     connecting
         .closeFuture()
-        .addListener(
-            gone -> {
-              if (foundPlain && !closed) {
-                open(resolved);
-              } else {
-                if (attempt.cause() instanceof ConnectException failure
-                    && !(failure instanceof ConnectTimeoutException)) {
-                  target.onRefused();
-                }
-                again(attempt.isSuccess() ? RETRY_MAX_MILLIS : RETRY_REFUSED_MILLIS);
-              }
-            });
+        .addListener(gone -> {
+          if (foundPlain && !closed) {
+            open(resolved);
+          } else {
+            if (attempt.cause() instanceof ConnectException failure
+                && !(failure instanceof ConnectTimeoutException)) {
+              target.onRefused();
+            }
+            again(attempt.isSuccess() ? RETRY_MAX_MILLIS : RETRY_REFUSED_MILLIS);
+          }
+        });
   }
 
   private void again(long maxMillis) {

@@ -122,12 +122,11 @@ public final class LinkMonitor {
 
   public void start(Local process) {
     lags.forEach(LoopLag::start);
-    loop.execute(
-        () -> {
-          Running started = new Running(process);
-          running = started;
-          started.tick();
-        });
+    loop.execute(() -> {
+      Running started = new Running(process);
+      running = started;
+      started.tick();
+    });
   }
 
   /** Stops probing. The connections close at the next tick, if the loop still runs. */
@@ -208,12 +207,11 @@ public final class LinkMonitor {
 
   void onProbe(Hello from, Probe probe) {
     long now = clock.monotonicNanos();
-    loop.execute(
-        () -> {
-          if (running != null) {
-            running.receive(from.role().process(), from.id(), probe, now);
-          }
-        });
+    loop.execute(() -> {
+      if (running != null) {
+        running.receive(from.role().process(), from.id(), probe, now);
+      }
+    });
   }
 
   /** The work on the first loop. */
@@ -249,19 +247,18 @@ public final class LinkMonitor {
         listeningSince = now;
       }
       follow(process.nodes(now), now);
-      links.forEach(
-          (node, link) -> {
-            if (suspected.remove(node)) {
-              link.suspect();
-            }
-            if (broken.remove(node)) {
-              link.renew(now);
-            }
-            if (hasStalled || process.isPaused(node, now)) {
-              link.excuseWait(now);
-            }
-            link.tick(now, links.size());
-          });
+      links.forEach((node, link) -> {
+        if (suspected.remove(node)) {
+          link.suspect();
+        }
+        if (broken.remove(node)) {
+          link.renew(now);
+        }
+        if (hasStalled || process.isPaused(node, now)) {
+          link.excuseWait(now);
+        }
+        link.tick(now, links.size());
+      });
       publish(now);
       if (hasNews) {
         hasNews = false;
@@ -293,15 +290,14 @@ public final class LinkMonitor {
       long lag = lags.stream().mapToLong(LoopLag::nanos).max().orElse(0);
       boolean isSettling = now - settledAt < 0;
       List<Link> found = new ArrayList<>();
-      links.forEach(
-          (node, link) -> {
-            if (isSettling && !link.history().isUsable()) {
-              link.history().excuse();
-              found.add(new Link(node, State.GOOD, 0));
-            } else {
-              found.add(link.history().link(node, lag + received.lagNanos(node), now));
-            }
-          });
+      links.forEach((node, link) -> {
+        if (isSettling && !link.history().isUsable()) {
+          link.history().excuse();
+          found.add(new Link(node, State.GOOD, 0));
+        } else {
+          found.add(link.history().link(node, lag + received.lagNanos(node), now));
+        }
+      });
       LinkReport own = report(found, lag, false, now);
       own = report(found, lag, process.isStranded(own, now), now);
       List<LinkReport> all = new ArrayList<>(received.all(now));

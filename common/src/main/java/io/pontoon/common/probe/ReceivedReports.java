@@ -86,18 +86,17 @@ final class ReceivedReports {
     returnedAt.values().removeIf(at -> now - at > TRUSTED_NANOS);
     silentAt.values().removeIf(at -> now - at > TRUSTED_NANOS);
     Set<Reporter> lost = new TreeSet<>();
-    reports.forEach(
-        (reporter, each) -> {
-          long silence = Math.min(now - each.madeAt, now - listeningSince);
-          if (!each.report.to(node).state().isUsable()) {
-            lost.add(reporter);
-          } else if (each.isDirect
-              && silence > ProbedLink.interval(each.report) + SILENT_NANOS
-              && !returnedAt.containsKey(reporter)) {
-            silentAt.put(reporter, now);
-            lost.add(reporter);
-          }
-        });
+    reports.forEach((reporter, each) -> {
+      long silence = Math.min(now - each.madeAt, now - listeningSince);
+      if (!each.report.to(node).state().isUsable()) {
+        lost.add(reporter);
+      } else if (each.isDirect
+          && silence > ProbedLink.interval(each.report) + SILENT_NANOS
+          && !returnedAt.containsKey(reporter)) {
+        silentAt.put(reporter, now);
+        lost.add(reporter);
+      }
+    });
     return lost;
   }
 

@@ -81,11 +81,10 @@ public record LinkReport(
     Map<Boolean, List<Link>> byShort =
         links.stream()
             .collect(
-                Collectors.partitioningBy(
-                    link ->
-                        link.state == State.GOOD
-                            && link.roundTripMicros > 0
-                            && link.roundTripMicros <= micros));
+                Collectors.partitioningBy(link ->
+                    link.state == State.GOOD
+                        && link.roundTripMicros > 0
+                        && link.roundTripMicros <= micros));
     int omitted =
         byShort.getOrDefault(true, List.of()).stream()
             .mapToInt(Link::roundTripMicros)

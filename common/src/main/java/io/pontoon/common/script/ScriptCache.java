@@ -17,9 +17,8 @@ public final class ScriptCache {
     scripts =
         Caffeine.newBuilder()
             .maximumWeight(bytesMax)
-            .weigher(
-                (String sha1, Script script) ->
-                    OVERHEAD + Math.clamp(script.heapBytes(), 0, 1 << 30))
+            .weigher((String sha1, Script script) ->
+                OVERHEAD + Math.clamp(script.heapBytes(), 0, 1 << 30))
             .executor(Runnable::run)
             .build();
   }

@@ -40,9 +40,8 @@ public final class DefinitionInfo {
     out.simple("index_options");
     NestedReply.write(
         Arrays.stream(Option.values())
-            .filter(
-                option ->
-                    isListed(option, definition) && (repliesAsRedis8 || definition.has(option)))
+            .filter(option ->
+                isListed(option, definition) && (repliesAsRedis8 || definition.has(option)))
             .map(Option::name)
             .toList(),
         out);

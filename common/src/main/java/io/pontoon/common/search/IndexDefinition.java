@@ -156,11 +156,10 @@ public final class IndexDefinition {
         && !has(Option._ALTERED_WITHOUT_SCAN)
         && language.hasStemmer()
         && fields.stream()
-            .allMatch(
-                field ->
-                    field.type() == FieldType.VECTOR
-                        ? field.vector().fitsVersion8()
-                        : field.type() != FieldType.GEOSHAPE)
+            .allMatch(field ->
+                field.type() == FieldType.VECTOR
+                    ? field.vector().fitsVersion8()
+                    : field.type() != FieldType.GEOSHAPE)
         && stemmedMin == STEMMED_MIN
         && soundedMin == SOUNDED_MIN;
   }

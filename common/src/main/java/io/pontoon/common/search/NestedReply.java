@@ -13,11 +13,10 @@ public final class NestedReply {
 
   /** Writes the names and values of a map, without its header. */
   public static void entries(Map<?, ?> values, RespWriter out) {
-    values.forEach(
-        (name, value) -> {
-          write(name, out);
-          write(value, out);
-        });
+    values.forEach((name, value) -> {
+      write(name, out);
+      write(value, out);
+    });
   }
 
   public static void write(Object value, RespWriter out) {

@@ -219,15 +219,14 @@ final class HttpEndpointTest {
             "text/plain;q=0, */*", true,
             "application/json-seq", false,
             "*/*", false)
-        .forEach(
-            (header, json) ->
-                assertEquals(
-                    json,
-                    AcceptHeader.prefers(
-                        new DefaultHttpHeaders().add("accept", header),
-                        "application/json",
-                        "text/plain"),
-                    header));
+        .forEach((header, json) ->
+            assertEquals(
+                json,
+                AcceptHeader.prefers(
+                    new DefaultHttpHeaders().add("accept", header),
+                    "application/json",
+                    "text/plain"),
+                header));
   }
 
   private static String get(String path) {

@@ -86,15 +86,14 @@ class PeerLinkTest {
     AtomicInteger asked = new AtomicInteger();
     List<String> askers = new CopyOnWriteArrayList<>();
     HostLookup changing =
-        new HostLookup(
-            host -> {
-              askers.add(Thread.currentThread().getName());
-              return switch (asked.incrementAndGet()) {
-                case 1 -> throw new UnknownHostException(host);
-                case 2 -> new InetAddress[] {before};
-                default -> new InetAddress[] {here};
-              };
-            });
+        new HostLookup(host -> {
+          askers.add(Thread.currentThread().getName());
+          return switch (asked.incrementAndGet()) {
+            case 1 -> throw new UnknownHostException(host);
+            case 2 -> new InetAddress[] {before};
+            default -> new InetAddress[] {here};
+          };
+        });
     NettyPeerNetwork network =
         new NettyPeerNetwork(loops, changing, Tls.NONE, ClusterIdCheck.ofRouter());
     try (PeerNetwork.Listener listener =
@@ -120,10 +119,9 @@ class PeerLinkTest {
             "node-1: Name or service not known");
     AtomicInteger asked = new AtomicInteger();
     HostLookup failing =
-        new HostLookup(
-            host -> {
-              throw new UnknownHostException(failures.get(Math.min(asked.getAndIncrement(), 2)));
-            });
+        new HostLookup(host -> {
+          throw new UnknownHostException(failures.get(Math.min(asked.getAndIncrement(), 2)));
+        });
     BlockingQueue<Integer> refusedAt = new LinkedBlockingQueue<>();
     PeerTarget name =
         new PeerTarget() {

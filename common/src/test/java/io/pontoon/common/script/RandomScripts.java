@@ -39,14 +39,13 @@ final class RandomScripts {
     String chosen = alternatives.get(depth > DEPTH_MAX ? 0 : random.nextInt(alternatives.size()));
     return SYMBOL
         .matcher(chosen)
-        .replaceAll(
-            symbol -> {
-              StringJoiner text = new StringJoiner(symbol.group(2).equals(",") ? ", " : "");
-              int times = symbol.group(2).isEmpty() ? 1 : random.nextInt(REPEATS_MAX + 1);
-              for (int i = 0; i < times; i++) {
-                text.add(expand(symbol.group(1), random, depth + 1));
-              }
-              return Matcher.quoteReplacement(text.toString());
-            });
+        .replaceAll(symbol -> {
+          StringJoiner text = new StringJoiner(symbol.group(2).equals(",") ? ", " : "");
+          int times = symbol.group(2).isEmpty() ? 1 : random.nextInt(REPEATS_MAX + 1);
+          for (int i = 0; i < times; i++) {
+            text.add(expand(symbol.group(1), random, depth + 1));
+          }
+          return Matcher.quoteReplacement(text.toString());
+        });
   }
 }

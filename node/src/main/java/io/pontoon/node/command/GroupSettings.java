@@ -276,11 +276,10 @@ public final class GroupSettings {
           settings
               .find("stream-idmp-duration")
               .or(() -> settings.find("stream-idmp-maxsize"))
-              .map(
-                  _ ->
-                      StreamProducers.State.DEFAULT.withLimits(
-                          settings.number("stream-idmp-duration"),
-                          settings.number("stream-idmp-maxsize")));
+              .map(_ ->
+                  StreamProducers.State.DEFAULT.withLimits(
+                      settings.number("stream-idmp-duration"),
+                      settings.number("stream-idmp-maxsize")));
     }
   }
 

@@ -329,10 +329,8 @@ final class AdminRequests {
     return upgrade
         .refusal()
         .map(AdminOutcome::refused)
-        .orElseGet(
-            () ->
-                AdminOutcome.of(
-                    new MapChange.Upgraded(version), shown -> shown.version() >= version));
+        .orElseGet(() ->
+            AdminOutcome.of(new MapChange.Upgraded(version), shown -> shown.version() >= version));
   }
 
   private AdminOutcome failover(int id, int to) {

@@ -82,15 +82,14 @@ final class PinControl {
     return new PinPlanner(map, history)
         .pin(slots)
         .map(pin -> AdminOutcome.of(pin, shown -> shown.ring().pins().holdsTogether(slots)))
-        .orElseGet(
-            () ->
-                AdminOutcome.refused(
-                    "no room for this pin: the limits are "
-                        + Pins.PIN_SLOTS_MAX
-                        + " slots in a pin, "
-                        + Pins.SLOTS_MAX
-                        + " in the cluster and twice a group's share of those in the group; release"
-                        + " some with LOCALITY UNPIN"));
+        .orElseGet(() ->
+            AdminOutcome.refused(
+                "no room for this pin: the limits are "
+                    + Pins.PIN_SLOTS_MAX
+                    + " slots in a pin, "
+                    + Pins.SLOTS_MAX
+                    + " in the cluster and twice a group's share of those in the group; release"
+                    + " some with LOCALITY UNPIN"));
   }
 
   /** {@code LOCALITY UNPIN anchor|ALL}. */

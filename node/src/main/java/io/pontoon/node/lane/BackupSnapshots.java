@@ -110,11 +110,10 @@ final class BackupSnapshots {
 
   private boolean isWritingFor(int group) {
     return all.stream()
-        .anyMatch(
-            taken ->
-                taken.snapshot.group() == group
-                    && !taken.written
-                    && snapshots.isWriting(taken.snapshot));
+        .anyMatch(taken ->
+            taken.snapshot.group() == group
+                && !taken.written
+                && snapshots.isWriting(taken.snapshot));
   }
 
   private Taken find(int group, Transactions.Id backup) {

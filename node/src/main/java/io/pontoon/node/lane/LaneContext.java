@@ -53,14 +53,12 @@ public record LaneContext(
    */
   private static Executor guarded(Executor disk, Consumer<Exception> fatal) {
     return work ->
-        disk.execute(
-            () -> {
-              try {
-                work.run();
-              } catch (RuntimeException | AssertionError | ColdReadError | InternalError broken) {
-                fatal.accept(
-                    new IllegalStateException("a file operation failed: " + broken, broken));
-              }
-            });
+        disk.execute(() -> {
+          try {
+            work.run();
+          } catch (RuntimeException | AssertionError | ColdReadError | InternalError broken) {
+            fatal.accept(new IllegalStateException("a file operation failed: " + broken, broken));
+          }
+        });
   }
 }

@@ -36,11 +36,10 @@ record LaneForArchive(Lane lane) implements ArchiveLane {
   public void readLog(LogRange range, int bytes, Consumer<List<Entry>> then) {
     lane.parts()
         .disk()
-        .execute(
-            () -> {
-              List<Entry> entries = read(range, bytes);
-              lane.call(() -> then.accept(entries));
-            });
+        .execute(() -> {
+          List<Entry> entries = read(range, bytes);
+          lane.call(() -> then.accept(entries));
+        });
   }
 
   private List<Entry> read(LogRange range, int bytes) {

@@ -14,12 +14,11 @@ public final class QuarantineHalt {
    * thread.
    */
   public static void enforce(Quarantine quarantine, Lane lane) {
-    lane.call(
-        () -> {
-          for (int i = 0; i < lane.replicas().size(); i++) {
-            halts(quarantine, lane, lane.replicas().at(i));
-          }
-        });
+    lane.call(() -> {
+      for (int i = 0; i < lane.replicas().size(); i++) {
+        halts(quarantine, lane, lane.replicas().at(i));
+      }
+    });
   }
 
   /**

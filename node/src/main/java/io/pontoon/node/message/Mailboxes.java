@@ -237,12 +237,11 @@ public final class Mailboxes {
     Set<Long> subscribed = table.shardMailboxes();
     List<Mailbox> concerned =
         all().stream()
-            .filter(
-                each ->
-                    slot == ChannelKind.SLOT
-                        || subscribed.contains(each.id())
-                        || each.interest.events()
-                        || each.interest.invalidations())
+            .filter(each ->
+                slot == ChannelKind.SLOT
+                    || subscribed.contains(each.id())
+                    || each.interest.events()
+                    || each.interest.invalidations())
             .toList();
     to.putVarint(concerned.size());
     for (Mailbox mailbox : concerned) {

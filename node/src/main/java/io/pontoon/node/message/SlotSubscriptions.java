@@ -102,11 +102,10 @@ final class SlotSubscriptions {
    */
   void write(ByteWriter to) {
     channels.write(to);
-    shards.forEach(
-        (slot, table) -> {
-          to.putVarint(slot);
-          table.write(to);
-        });
+    shards.forEach((slot, table) -> {
+      to.putVarint(slot);
+      table.write(to);
+    });
   }
 
   /** Adds what {@link #write} wrote, which ends the input. */

@@ -126,9 +126,8 @@ final class ReplicaChanges {
     boolean mayCancel = map.version() >= ClusterVersion.CANCELLED_MOVES;
     if (mayCancel
         && group.replicas().stream()
-            .anyMatch(
-                replica ->
-                    replica.role() == Role.JOINING && reached.config().hasRemoved(replica.id()))) {
+            .anyMatch(replica ->
+                replica.role() == Role.JOINING && reached.config().hasRemoved(replica.id()))) {
       return with(map, withoutRemoved(group, reached.config()));
     }
     List<ReplicaInfo> replicas = new ArrayList<>();
@@ -156,11 +155,10 @@ final class ReplicaChanges {
   /** While its replacement is a member, a leader with the older map may still remove it. */
   private static boolean isBeingRestored(GroupInfo group, ReplicaInfo joining, GroupConfig config) {
     return group.replicas().stream()
-        .anyMatch(
-            other ->
-                other.role() == Role.LEAVING
-                    && other.id() > joining.id()
-                    && !config.hasRemoved(other.id()));
+        .anyMatch(other ->
+            other.role() == Role.LEAVING
+                && other.id() > joining.id()
+                && !config.hasRemoved(other.id()));
   }
 
   /** The group has completed a move before it has heard that the move is taken back. */

@@ -234,14 +234,13 @@ public final class GroupRules {
     to.putVarint(latest);
     to.putVarint(epoch);
     to.putByte(STORED_STATES.indexOf(state));
-    received.forEach(
-        (from, transfer) -> {
-          to.putVarint(from);
-          to.putVarint(transfer.attempt);
-          to.putVarint(transfer.next);
-          to.putByte(transfer.complete ? 1 : 0);
-          to.putSized(transfer.bytes.array(), 0, transfer.bytes.length());
-        });
+    received.forEach((from, transfer) -> {
+      to.putVarint(from);
+      to.putVarint(transfer.attempt);
+      to.putVarint(transfer.next);
+      to.putByte(transfer.complete ? 1 : 0);
+      to.putSized(transfer.bytes.array(), 0, transfer.bytes.length());
+    });
     return to.toBytes();
   }
 

@@ -183,17 +183,16 @@ final class GroupCount {
     }
     RingEdit ring = new RingEdit(map.ring().wanted());
     SlotOwners next =
-        ring(
-            level -> {
-              List<HashRing.Member> members = new ArrayList<>();
-              for (int g : staying) {
-                GroupInfo group = layout.groups.get(g);
-                members.add(
-                    member(group.id(), Math.min(ring.count(group.id()), level * group.weight())));
-              }
-              added.forEach(group -> members.add(member(group.group(), level)));
-              return members;
-            });
+        ring(level -> {
+          List<HashRing.Member> members = new ArrayList<>();
+          for (int g : staying) {
+            GroupInfo group = layout.groups.get(g);
+            members.add(
+                member(group.id(), Math.min(ring.count(group.id()), level * group.weight())));
+          }
+          added.forEach(group -> members.add(member(group.group(), level)));
+          return members;
+        });
     plan.reshape(
         new MapChange.Reshape(map.ring().wanted(), next, added, List.of()),
         "add " + PlanBuilder.groups(added.stream().map(MapChange.AddGroup::group).toList()),
@@ -213,16 +212,14 @@ final class GroupCount {
     List<Integer> left = new ArrayList<>(staying);
     left.removeAll(retired);
     SlotOwners next =
-        ring(
-            level ->
-                left.stream()
-                    .map(
-                        g -> {
-                          GroupInfo group = layout.groups.get(g);
-                          double filled = receives[g] ? level * group.weight() : 0;
-                          return member(group.id(), Math.max(ring.count(group.id()), filled));
-                        })
-                    .toList());
+        ring(level ->
+            left.stream()
+                .map(g -> {
+                  GroupInfo group = layout.groups.get(g);
+                  double filled = receives[g] ? level * group.weight() : 0;
+                  return member(group.id(), Math.max(ring.count(group.id()), filled));
+                })
+                .toList());
     List<Integer> ids = retired.stream().map(layout::groupId).sorted().toList();
     plan.reshape(
         new MapChange.Reshape(map.ring().wanted(), next, List.of(), ids),

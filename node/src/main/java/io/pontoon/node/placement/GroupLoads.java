@@ -133,10 +133,9 @@ final class GroupLoads {
   /** Whether a group with this ID would get a saturated lane on each node of group {@code g}. */
   boolean isSaturatedEverywhere(int id, int g) {
     return IntStream.of(layout.holders[g])
-        .allMatch(
-            node ->
-                wholeTime(node, ClientPorts.lane(id, plan.shares.lanes(node)))
-                    >= thresholds.laneBusy());
+        .allMatch(node ->
+            wholeTime(node, ClientPorts.lane(id, plan.shares.lanes(node)))
+                >= thresholds.laneBusy());
   }
 
   /**

@@ -111,14 +111,11 @@ final class GroupSplits {
   private void relieveLanes(RingEdit ring, NewGroups places) {
     List<List<Integer>> lanes =
         busyLanes().stream()
-            .map(
-                groups ->
-                    groups.stream()
-                        .filter(
-                            g ->
-                                obstacle(g).isEmpty()
-                                    && plan.hasLasted(g, LoadBalancer.SLOTS_AFTER))
-                        .toList())
+            .map(groups ->
+                groups.stream()
+                    .filter(
+                        g -> obstacle(g).isEmpty() && plan.hasLasted(g, LoadBalancer.SLOTS_AFTER))
+                    .toList())
             .filter(groups -> !groups.isEmpty())
             .toList();
     int free = freeLanes;

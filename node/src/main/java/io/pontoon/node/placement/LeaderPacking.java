@@ -94,10 +94,8 @@ final class LeaderPacking {
   private IntStream homes() {
     return IntStream.range(0, layout.takes.length)
         .filter(node -> !layout.unfit[node])
-        .filter(
-            node ->
-                dataGroups()
-                    .allMatch(g -> layout.holds(g, node) || layout.groups.get(g).isLeaving()));
+        .filter(node ->
+            dataGroups().allMatch(g -> layout.holds(g, node) || layout.groups.get(g).isLeaving()));
   }
 
   /** The node that should lead: the one that leads most slots already; -1 if none can. */

@@ -128,9 +128,8 @@ final class LoadBalancer {
     double limit = GroupLoads.WORTHWHILE * loads.level(source);
     return loads.level(source, gains.getOrDefault(source, 0L)) < 0.99 * loads.level(source)
         && gains.entrySet().stream()
-            .allMatch(
-                gain ->
-                    gain.getValue() <= 0 || loads.level(gain.getKey(), gain.getValue()) <= limit);
+            .allMatch(gain ->
+                gain.getValue() <= 0 || loads.level(gain.getKey(), gain.getValue()) <= limit);
   }
 
   private void carryOut(int node, List<Step> steps) {

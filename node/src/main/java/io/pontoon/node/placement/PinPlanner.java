@@ -160,9 +160,8 @@ public final class PinPlanner {
         existing.isEmpty()
             ? leastLoaded(withRoom, slots).flatMap(group -> freeAnchor(group.id(), slots))
             : existing.stream()
-                .filter(
-                    each ->
-                        withRoom.stream().anyMatch(group -> group.id() == ring.wanted().of(each)))
+                .filter(each ->
+                    withRoom.stream().anyMatch(group -> group.id() == ring.wanted().of(each)))
                 .max(Comparator.comparingInt(each -> slotsOf(each).size()));
     anchor.ifPresent(chosen -> ring = ring.with(ring.pins().with(chosen, slots)));
     return anchor.map(chosen -> new MapChange.Pin(chosen, slots));
@@ -203,19 +202,17 @@ public final class PinPlanner {
     Map<Integer, Integer> active = new TreeMap<>();
     ring.pins()
         .byAnchor()
-        .forEach(
-            (anchor, its) -> {
-              if (its.stream().anyMatch(slot -> history.idleMillis(slot) < ACTIVE_MILLIS)) {
-                active.merge(ring.wanted().of(anchor), 1, Integer::sum);
-              }
-            });
+        .forEach((anchor, its) -> {
+          if (its.stream().anyMatch(slot -> history.idleMillis(slot) < ACTIVE_MILLIS)) {
+            active.merge(ring.wanted().of(anchor), 1, Integer::sum);
+          }
+        });
     return candidates.stream()
         .min(
             Comparator.<GroupInfo>comparingDouble(
                     group -> active.getOrDefault(group.id(), 0) / (double) group.weight())
-                .thenComparingLong(
-                    group ->
-                        slots.stream().filter(slot -> ring.target(slot) != group.id()).count()));
+                .thenComparingLong(group ->
+                    slots.stream().filter(slot -> ring.target(slot) != group.id()).count()));
   }
 
   /**

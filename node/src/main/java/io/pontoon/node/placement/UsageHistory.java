@@ -124,11 +124,10 @@ public final class UsageHistory {
   List<SlotUsage> steadySets() {
     int[] setsOfSlot = new int[Slots.COUNT];
     sets.keySet().forEach(slots -> slots.forEach(slot -> setsOfSlot[slot]++));
-    return select(
-        (slots, counts) ->
-            counts.windows == STEADY_WINDOWS
-                && !counts.isHot()
-                && slots.stream().allMatch(slot -> setsOfSlot[slot] <= STEADY_SETS_OF_SLOT));
+    return select((slots, counts) ->
+        counts.windows == STEADY_WINDOWS
+            && !counts.isHot()
+            && slots.stream().allMatch(slot -> setsOfSlot[slot] <= STEADY_SETS_OF_SLOT));
   }
 
   boolean isEmpty() {
@@ -137,13 +136,11 @@ public final class UsageHistory {
 
   private List<SlotUsage> select(BiPredicate<List<Integer>, Counts> wanted) {
     List<SlotUsage> found = new ArrayList<>();
-    sets.forEach(
-        (slots, counts) -> {
-          if (wanted.test(slots, counts)
-              && slots.stream().noneMatch(suppressedUntil::containsKey)) {
-            found.add(new SlotUsage(slots, Math.max(1, (int) counts.recent)));
-          }
-        });
+    sets.forEach((slots, counts) -> {
+      if (wanted.test(slots, counts) && slots.stream().noneMatch(suppressedUntil::containsKey)) {
+        found.add(new SlotUsage(slots, Math.max(1, (int) counts.recent)));
+      }
+    });
     found.sort(Comparator.comparingInt(SlotUsage::count).reversed());
     return found;
   }

@@ -122,12 +122,11 @@ public final class OfflineReplica implements AutoCloseable {
   /** Reports the calls, changes and arriving slots of all later entries. */
   public void observe(CallRecorder recorder, Consumer<Arrival> arrivals) {
     machine.recordWith(recorder);
-    machine.onSlotChange(
-        change -> {
-          if (change instanceof SlotChange.Piece piece && piece.last()) {
-            arrivals.accept(new Arrival(piece.slot(), piece.from(), piece.move()));
-          }
-        });
+    machine.onSlotChange(change -> {
+      if (change instanceof SlotChange.Piece piece && piece.last()) {
+        arrivals.accept(new Arrival(piece.slot(), piece.from(), piece.move()));
+      }
+    });
   }
 
   /** Executes a prepared part under the caller's undo journal, until {@link #endRehearsal}. */

@@ -331,11 +331,10 @@ public final class RunOrder {
    */
   void beforeTransfer(Runnable transfer) {
     transfers++;
-    afterReserved(
-        () -> {
-          transfers--;
-          transfer.run();
-        });
+    afterReserved(() -> {
+      transfers--;
+      transfer.run();
+    });
   }
 
   /** Whether a slot has a reserved key, and so must not be frozen for a migration yet. */

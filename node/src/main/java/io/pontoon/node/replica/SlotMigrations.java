@@ -188,10 +188,9 @@ public final class SlotMigrations implements KeyChangeListener {
       return List.of(); // its state machine may have been replaced
     }
     return giving.values().stream()
-        .map(
-            each ->
-                new ReplicaStatus.Copy(
-                    each.copy.move().slot(), each.copy.slotKeys(), each.copy.percent()))
+        .map(each ->
+            new ReplicaStatus.Copy(
+                each.copy.move().slot(), each.copy.slotKeys(), each.copy.percent()))
         .toList();
   }
 

@@ -274,11 +274,8 @@ public final class Reservations {
   /** Whether this batch has arrived under a reservation that has not ended. */
   public boolean covers(long session, long seq) {
     return all.stream()
-        .anyMatch(
-            each ->
-                each.index != OPEN
-                    && each.request.session() == session
-                    && each.request.seq() <= seq);
+        .anyMatch(each ->
+            each.index != OPEN && each.request.session() == session && each.request.seq() <= seq);
   }
 
   /**

@@ -98,14 +98,13 @@ final class ClusterJoin {
 
   /** Asks until the map names this node. Any thread. */
   void join(Scheduler loop) {
-    loop.execute(
-        () -> {
-          if (!asking) {
-            asking = true;
-            log.info("node {} asks {} to join", hello.id(), config.get(NodeConfig.CLUSTER_SEEDS));
-            ask(loop);
-          }
-        });
+    loop.execute(() -> {
+      if (!asking) {
+        asking = true;
+        log.info("node {} asks {} to join", hello.id(), config.get(NodeConfig.CLUSTER_SEEDS));
+        ask(loop);
+      }
+    });
   }
 
   private void ask(Scheduler loop) {

@@ -123,11 +123,9 @@ final class ControllerEndpoint {
     switch (kind) {
       case Frame.CHANGE -> {
         AdminRequest request = Frame.message(AdminRequest.class, body);
-        thread.execute(
-            () ->
-                controller.ask(
-                    request,
-                    reply -> from.send(Frame.of(from.alloc(), Frame.CHANGE_REPLY, reply))));
+        thread.execute(() ->
+            controller.ask(
+                request, reply -> from.send(Frame.of(from.alloc(), Frame.CHANGE_REPLY, reply))));
       }
       case Frame.JOIN -> {
         JoinRequest request = Frame.message(JoinRequest.class, body);

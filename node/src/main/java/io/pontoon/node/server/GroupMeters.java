@@ -43,10 +43,9 @@ final class GroupMeters {
         () ->
             meters
                 .replicas()
-                .filter(
-                    replica ->
-                        replica.role() == ReplicaStatus.Role.LEADER
-                            && replica.group() != GroupInfo.META)
+                .filter(replica ->
+                    replica.role() == ReplicaStatus.Role.LEADER
+                        && replica.group() != GroupInfo.META)
                 .mapToLong(ReplicaStatus::keys)
                 .sum());
     metrics.table(meters::each);

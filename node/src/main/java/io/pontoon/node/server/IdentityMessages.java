@@ -135,23 +135,21 @@ final class IdentityMessages {
 
   /** A copy must not take the replicas or the address of an original that is still connected. */
   private void ifSole(PeerChannel from, Runnable work) {
-    thread.execute(
-        () -> {
-          if (!nodeIdentity.isDoubled(from)) {
-            work.run();
-          }
-        });
+    thread.execute(() -> {
+      if (!nodeIdentity.isDoubled(from)) {
+        work.run();
+      }
+    });
   }
 
   private void announced(PeerChannel from, Announce said) {
     said.yours.forEach(mark -> nodeIdentity.oldCopies().check((int) from.hello().id(), mark));
-    thread.execute(
-        () -> {
-          if (said.duplicate) {
-            nodeIdentity.onDuplicate(from);
-          } else if (nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty())) {
-            nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
-          }
-        });
+    thread.execute(() -> {
+      if (said.duplicate) {
+        nodeIdentity.onDuplicate(from);
+      } else if (nodeIdentity.onMarks(from, said.own, !said.yours.isEmpty())) {
+        nodeIdentity.onAnnounced(from, said.member, said.epoch, said.clients);
+      }
+    });
   }
 }

@@ -119,12 +119,8 @@ final class LaneLoad {
 
   private Map<Integer, LoadReport.Group> describe(List<Measured> all, double busy, Pins pins) {
     executed = all.stream().mapToLong(each -> each.slots.traffic().executedPerSecond()).sum();
-    all.removeIf(
-        each ->
-            each.work() == 0
-                && !isLarge(each)
-                && !mayHaveLargeSlots(each)
-                && !hasLateReplies(each));
+    all.removeIf(each ->
+        each.work() == 0 && !isLarge(each) && !mayHaveLargeSlots(each) && !hasLateReplies(each));
     all.sort(Comparator.comparingLong(Measured::work).reversed());
     Map<Integer, LoadReport.Group> groups = new TreeMap<>();
     List<Measured> largest =

@@ -111,14 +111,13 @@ public final class MapFeed {
       thread.execute(() -> maps.offer(bytes));
     } else {
       MapPatch patch = Frame.message(MapPatch.class, body);
-      thread.execute(
-          () -> {
-            if (!maps.offer(patch)) {
-              // If this patch was based on this node's epoch and still did not apply, another patch
-              // would fail too. In that case, request the full map.
-              ask(from, patch.base() == maps.agreedEpoch() ? MapRequest.WHOLE : ownRequest());
-            }
-          });
+      thread.execute(() -> {
+        if (!maps.offer(patch)) {
+          // If this patch was based on this node's epoch and still did not apply, another patch
+          // would fail too. In that case, request the full map.
+          ask(from, patch.base() == maps.agreedEpoch() ? MapRequest.WHOLE : ownRequest());
+        }
+      });
     }
   }
 

@@ -395,11 +395,10 @@ public final class NodeCore {
     controller.zoneDeadAfter(config.get(PlacementConfig.ZONE_DEAD_AFTER));
     LoadReporter report = new LoadReporter(config, lanes, ports.disk(), maps::map);
     report.register(metrics);
-    controller.pollReportsWith(
-        () -> {
-          lanes.sendAll(Frame.LOAD_REQUEST, new byte[0]);
-          controller.onReport(id(), report.get());
-        });
+    controller.pollReportsWith(() -> {
+      lanes.sendAll(Frame.LOAD_REQUEST, new byte[0]);
+      controller.onReport(id(), report.get());
+    });
     NodeMeters.gauges(metrics, controller);
     measureVitals(controller);
     return new ControllerEndpoint(

@@ -403,12 +403,11 @@ final class NodeIdentity implements NodeMessageHandler {
   public void onDown(PeerChannel node) {
     Hello hello = node.hello();
     if (hello.role() == Hello.Role.NODE) {
-      thread.execute(
-          () -> {
-            if (connectedNodes.down(hello) && hello.store() == expected((int) hello.id())) {
-              runs.gone((int) hello.id());
-            }
-          });
+      thread.execute(() -> {
+        if (connectedNodes.down(hello) && hello.store() == expected((int) hello.id())) {
+          runs.gone((int) hello.id());
+        }
+      });
     } else {
       feed.onRouterDown(node);
     }

@@ -126,13 +126,12 @@ final class NodeMembership {
                     ports.clock(),
                     nodes(maps.map())));
     membership = joined;
-    joined.onChange(
-        member -> {
-          onChange.run();
-          if (knowsMore(member, maps)) {
-            ports.files().schedule(() -> askForMap(member, maps), MAP_REQUEST_DELAY_NANOS);
-          }
-        });
+    joined.onChange(member -> {
+      onChange.run();
+      if (knowsMore(member, maps)) {
+        ports.files().schedule(() -> askForMap(member, maps), MAP_REQUEST_DELAY_NANOS);
+      }
+    });
   }
 
   private static boolean knowsMore(Member member, CurrentMap maps) {

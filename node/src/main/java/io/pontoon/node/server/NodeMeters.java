@@ -161,13 +161,11 @@ final class NodeMeters {
     metrics.gauge(MetricName.PLACEMENT_BLOCKED, "replica", () -> controller.blocked().replicas());
     metrics.gauge(MetricName.PLACEMENT_BLOCKED, "slot", () -> controller.blocked().slots());
     metrics.gauge(MetricName.HOT_SLOT, "none", () -> 0);
-    metrics.table(
-        sink ->
-            controller
-                .hotSlots()
-                .forEach(
-                    hot ->
-                        sink.gauge(MetricName.HOT_SLOT, Integer.toString(hot.slot()), hot.busy())));
+    metrics.table(sink ->
+        controller
+            .hotSlots()
+            .forEach(
+                hot -> sink.gauge(MetricName.HOT_SLOT, Integer.toString(hot.slot()), hot.busy())));
   }
 
   static void gauges(Metrics metrics, NodeIdentity nodeIdentity) {

@@ -96,14 +96,13 @@ public final class ListSearch {
     firstScreened = first;
     screened = new int[count];
     ColdBatch needed = new ColdBatch(values);
-    all.visit(
-        (stub, begin) -> {
-          int elements = countIfAbsent(begin, begin + Cell.valueLength(stub));
-          screened[ColdPrefetch.pageNumber(stub) - first] = elements;
-          if (elements == MUST_READ && needed.bytes() < PageWalk.WINDOW_BYTES_MAX) {
-            needed.add(stub);
-          }
-        });
+    all.visit((stub, begin) -> {
+      int elements = countIfAbsent(begin, begin + Cell.valueLength(stub));
+      screened[ColdPrefetch.pageNumber(stub) - first] = elements;
+      if (elements == MUST_READ && needed.bytes() < PageWalk.WINDOW_BYTES_MAX) {
+        needed.add(stub);
+      }
+    });
     // The cache may have dropped the pages that the walk still needs, such as the tree's nodes.
     needed.prefetch();
   }

@@ -73,13 +73,12 @@ public final class LockRequest {
   LockRequest addAll(LockRequest other) {
     LockRequest added = new LockRequest();
     added.mayHaveOtherDatabases = other.mayHaveOtherDatabases;
-    other.keys.forEach(
-        (name, changes) -> {
-          if (!keys.containsKey(name)) {
-            put(name, changes);
-            added.put(name, changes);
-          }
-        });
+    other.keys.forEach((name, changes) -> {
+      if (!keys.containsKey(name)) {
+        put(name, changes);
+        added.put(name, changes);
+      }
+    });
     return added;
   }
 

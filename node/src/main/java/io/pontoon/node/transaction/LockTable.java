@@ -416,11 +416,10 @@ public final class LockTable {
       waiter.request().write(to);
     }
     to.putVarint(readers.size());
-    readers.forEach(
-        (id, last) -> {
-          to.putVarint(id);
-          to.putVarint(last);
-        });
+    readers.forEach((id, last) -> {
+      to.putVarint(id);
+      to.putVarint(last);
+    });
   }
 
   /** Reads into an empty table what {@link #write} encoded. */

@@ -579,16 +579,15 @@ public final class Transactions {
 
   /** Delays the expiry of every outcome by so many ms of log time. */
   public void postpone(long millis) {
-    outcomes.replaceAll(
-        (id, old) ->
-            new Outcome(
-                old.committed(),
-                old.settles(),
-                old.stamp() + millis,
-                old.index(),
-                old.groups(),
-                old.asked(),
-                old.reply()));
+    outcomes.replaceAll((id, old) ->
+        new Outcome(
+            old.committed(),
+            old.settles(),
+            old.stamp() + millis,
+            old.index(),
+            old.groups(),
+            old.asked(),
+            old.reply()));
   }
 
   /**
@@ -649,28 +648,25 @@ public final class Transactions {
       to.putVarint(part.holding());
     }
     to.putVarint(outcomes.size());
-    outcomes.forEach(
-        (id, outcome) -> {
-          write(id, to);
-          to.putByte(outcome.kind());
-          to.putVarint(outcome.stamp());
-          to.putVarint(outcome.index());
-          to.putVarint(outcome.groups().size());
-          outcome.groups().forEach(to::putVarint);
-          to.putSized(outcome.reply(), 0, outcome.reply().length);
-        });
+    outcomes.forEach((id, outcome) -> {
+      write(id, to);
+      to.putByte(outcome.kind());
+      to.putVarint(outcome.stamp());
+      to.putVarint(outcome.index());
+      to.putVarint(outcome.groups().size());
+      outcome.groups().forEach(to::putVarint);
+      to.putSized(outcome.reply(), 0, outcome.reply().length);
+    });
     to.putVarint(waiting.size());
-    waiting.forEach(
-        (id, by) -> {
-          write(id, to);
-          to.putVarint(by);
-        });
+    waiting.forEach((id, by) -> {
+      write(id, to);
+      to.putVarint(by);
+    });
     to.putVarint(closing.size());
-    closing.forEach(
-        (slot, since) -> {
-          to.putVarint(slot);
-          to.putVarint(since);
-        });
+    closing.forEach((slot, since) -> {
+      to.putVarint(slot);
+      to.putVarint(since);
+    });
     locks.write(to);
     return to.toBytes();
   }

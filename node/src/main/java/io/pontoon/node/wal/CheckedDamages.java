@@ -104,15 +104,9 @@ final class CheckedDamages {
 
   List<WalReport.Damage> report() {
     return places.stream()
-        .map(
-            place ->
-                new WalReport.Damage(
-                    place.file,
-                    place.from,
-                    place.to,
-                    place.what,
-                    List.copyOf(place.lost),
-                    place.more))
+        .map(place ->
+            new WalReport.Damage(
+                place.file, place.from, place.to, place.what, List.copyOf(place.lost), place.more))
         .toList();
   }
 }

@@ -195,15 +195,13 @@ final class RecoveredLog {
   /** Where the settled entries lie; afterwards nothing is remembered any more. */
   List<WalReplay.Range> takeRanges() {
     List<WalReplay.Range> ranges = new ArrayList<>();
-    found.forEach(
-        (id, group) -> {
-          GroupState state = groups.find(id);
-          if (state.settledIndex > state.markIndex) {
-            ranges.add(
-                new WalReplay.Range(
-                    id, group.segment, group.at, state.markIndex, state.settledIndex));
-          }
-        });
+    found.forEach((id, group) -> {
+      GroupState state = groups.find(id);
+      if (state.settledIndex > state.markIndex) {
+        ranges.add(
+            new WalReplay.Range(id, group.segment, group.at, state.markIndex, state.settledIndex));
+      }
+    });
     found.clear();
     return ranges;
   }

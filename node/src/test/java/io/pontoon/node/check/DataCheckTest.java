@@ -225,18 +225,15 @@ class DataCheckTest {
     try (Stream<Path> files = Files.walk(data)) {
       return files
           .sorted()
-          .map(
-              file -> {
-                try {
-                  return file
-                      + " "
-                      + (Files.isRegularFile(file)
-                          ? Arrays.hashCode(Files.readAllBytes(file))
-                          : "");
-                } catch (IOException e) {
-                  throw new java.io.UncheckedIOException(e);
-                }
-              })
+          .map(file -> {
+            try {
+              return file
+                  + " "
+                  + (Files.isRegularFile(file) ? Arrays.hashCode(Files.readAllBytes(file)) : "");
+            } catch (IOException e) {
+              throw new java.io.UncheckedIOException(e);
+            }
+          })
           .toList();
     }
   }

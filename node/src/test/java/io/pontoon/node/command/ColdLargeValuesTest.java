@@ -201,11 +201,10 @@ class ColdLargeValuesTest {
   private void runAllRows(Shape shape) {
     CommandSampler sampler = new CommandSampler(random, "", () -> hot.now);
     Set<String> counts = Set.of("count", "stop", "end", "max", "to");
-    sampler.prefer(
-        (_, argument) ->
-            argument.type().equals("key")
-                ? argument.name().equals("destination") ? "to" : "k"
-                : counts.contains(argument.name()) && random.nextBoolean() ? "2000" : null);
+    sampler.prefer((_, argument) ->
+        argument.type().equals("key")
+            ? argument.name().equals("destination") ? "to" : "k"
+            : counts.contains(argument.name()) && random.nextBoolean() ? "2000" : null);
     List<CommandSpec> rows = new ArrayList<>();
     for (CommandSpec row : CommandSampler.dataRows(Store.TABLE)) {
       if (row.isWrite() && row.hasKeys()) {

@@ -148,12 +148,11 @@ class DamagedValuesTest {
     }
     long now = start + (random.nextBoolean() ? 0 : 1200);
     int version = ClusterVersion.UNIQUE_PAGE_IDS - random.nextInt(2);
-    onBoth(
-        each -> {
-          each.now = now;
-          each.atClusterVersion(version);
-          each.keyspace.journals().begin();
-        });
+    onBoth(each -> {
+      each.now = now;
+      each.atClusterVersion(version);
+      each.keyspace.journals().begin();
+    });
     isOldEntry = version < ClusterVersion.UNIQUE_PAGE_IDS;
     damage(pages, random.nextInt(3));
   }
@@ -188,13 +187,12 @@ class DamagedValuesTest {
             case 4 -> Arrays.copyOf(page.content(), random.nextInt(page.content().length + 1));
             default -> withChangedByte(page.content());
           };
-      onBoth(
-          each -> {
-            page.remove(each.keyspace);
-            if (content != null) {
-              page.replace(each.keyspace, content);
-            }
-          });
+      onBoth(each -> {
+        page.remove(each.keyspace);
+        if (content != null) {
+          page.replace(each.keyspace, content);
+        }
+      });
     }
   }
 
@@ -281,10 +279,8 @@ class DamagedValuesTest {
    */
   private static List<Finding> unlessLeaked(List<Finding> findings, PagedSample sample) {
     return findings.stream()
-        .filter(
-            each ->
-                each.kind() != Finding.Kind.LEAKED_PAGES
-                    || !sample.name().equals("expiring fields"))
+        .filter(each ->
+            each.kind() != Finding.Kind.LEAKED_PAGES || !sample.name().equals("expiring fields"))
         .toList();
   }
 

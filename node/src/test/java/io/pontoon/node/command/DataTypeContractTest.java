@@ -111,12 +111,10 @@ class DataTypeContractTest {
   static Stream<Object[]> cases() {
     return Arrays.stream(ValueType.values())
         .filter(ValueType::isKey)
-        .flatMap(
-            type ->
-                samples(type)
-                    .flatMap(
-                        sample ->
-                            Stream.of(3, PAGED_ELEMENTS).map(n -> new Object[] {type, n, sample})));
+        .flatMap(type ->
+            samples(type)
+                .flatMap(sample ->
+                    Stream.of(3, PAGED_ELEMENTS).map(n -> new Object[] {type, n, sample})));
   }
 
   @Parameter(0)

@@ -24,9 +24,8 @@ record PagedSample(String name, ValueType type, Consumer<Store> fill) {
     List<PagedSample> all = new ArrayList<>();
     Arrays.stream(ValueType.values())
         .filter(type -> type.isKey() && type != ValueType.STRING)
-        .forEach(
-            type ->
-                DataTypeContractTest.samples(type).forEach(sample -> all.add(of(type, sample))));
+        .forEach(type ->
+            DataTypeContractTest.samples(type).forEach(sample -> all.add(of(type, sample))));
     String text = "x".repeat(300);
     all.add(of("deep list", ValueType.LIST, "500 RPUSH k v#" + text, "1 LTRIM k 20 -1"));
     all.add(of("deep zset", ValueType.SORTED_SET, "400 ZADD k # v#" + text));

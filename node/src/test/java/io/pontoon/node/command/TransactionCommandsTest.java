@@ -195,11 +195,10 @@ class TransactionCommandsTest {
     check(TABLE.internal("late"), id(1), new byte[24]);
     check(WATCH, id(1), bytes("0"), bytes("k"));
     List.of("unblock", "late", "watch", "unwatch", "block")
-        .forEach(
-            name ->
-                assertThrows(
-                    IllegalArgumentException.class,
-                    () -> check(TABLE.internal(name), bytes("short"), bytes("k"), bytes("k"))));
+        .forEach(name ->
+            assertThrows(
+                IllegalArgumentException.class,
+                () -> check(TABLE.internal(name), bytes("short"), bytes("k"), bytes("k"))));
     assertThrows(
         IllegalArgumentException.class, () -> check(TABLE.internal("late"), id(1), new byte[23]));
   }

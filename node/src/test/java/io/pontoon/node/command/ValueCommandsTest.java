@@ -93,11 +93,10 @@ class ValueCommandsTest {
     for (int i = 0; i < keys.size(); i++) {
       values.put(new String(keys.get(i)), strings(fetched, 0).get(i));
     }
-    values.forEach(
-        (key, value) -> {
-          args.add(bytes(key));
-          args.add(value);
-        });
+    values.forEach((key, value) -> {
+      args.add(bytes(key));
+      args.add(value);
+    });
     return other.runUnchecked(EVALUATE, args.toArray(byte[][]::new));
   }
 

@@ -117,17 +117,16 @@ class FaultSwitchTest {
     List<String> wrong = new ArrayList<>();
     Thread reader =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  long before = clock.monotonicNanos();
-                  while (!Thread.currentThread().isInterrupted()) {
-                    long now = clock.monotonicNanos();
-                    if (now < before) {
-                      wrong.add(before + " then " + now);
-                    }
-                    before = now;
-                  }
-                });
+            .start(() -> {
+              long before = clock.monotonicNanos();
+              while (!Thread.currentThread().isInterrupted()) {
+                long now = clock.monotonicNanos();
+                if (now < before) {
+                  wrong.add(before + " then " + now);
+                }
+                before = now;
+              }
+            });
     for (int i = 0; i < 2_000; i++) {
       say(i % 2 == 0 ? "clock-rate=50" : "clock-rate=0.02");
     }

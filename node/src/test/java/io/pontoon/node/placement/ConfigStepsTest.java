@@ -68,14 +68,13 @@ class ConfigStepsTest {
       case Step.Tell(GroupConfig config) -> "tell " + config;
       case Step.Begin(ConfigChange.Enter change) ->
           change.changes().stream()
-              .map(
-                  c ->
-                      switch (c.kind()) {
-                            case ADD_LEARNER -> "learn ";
-                            case ADD_VOTER -> "promote ";
-                            case REMOVE -> "remove ";
-                          }
-                          + c.replica())
+              .map(c ->
+                  switch (c.kind()) {
+                        case ADD_LEARNER -> "learn ";
+                        case ADD_VOTER -> "promote ";
+                        case REMOVE -> "remove ";
+                      }
+                      + c.replica())
               .collect(Collectors.joining(" "));
     };
   }

@@ -248,13 +248,12 @@ final class ModelCluster implements Liveness, Load {
       return null;
     }
     List<LoadReport.Group> held = new ArrayList<>();
-    bytes.forEach(
-        (id, size) -> {
-          ReplicaInfo replica = map.group(id).replicaOn(node);
-          if (replica != null && replica.role() != Role.JOINING) {
-            held.add(new LoadReport.Group(id, size));
-          }
-        });
+    bytes.forEach((id, size) -> {
+      ReplicaInfo replica = map.group(id).replicaOn(node);
+      if (replica != null && replica.role() != Role.JOINING) {
+        held.add(new LoadReport.Group(id, size));
+      }
+    });
     for (GroupInfo group :
         slotWork.isEmpty() && slotBytes.isEmpty() ? List.<GroupInfo>of() : map.groups()) {
       if (group.replicaOn(node) != null) {

@@ -204,34 +204,29 @@ final class Script {
       }
       ready
           .refused()
-          .forEach(
-              refused ->
-                  say(
-                      id,
-                      "refuses "
-                          + refused.ticket()
-                          + " "
-                          + refused.reason()
-                          + " ask "
-                          + refused.leaderHint()));
+          .forEach(refused ->
+              say(
+                  id,
+                  "refuses "
+                      + refused.ticket()
+                      + " "
+                      + refused.reason()
+                      + " ask "
+                      + refused.leaderHint()));
       ready
           .refusedReads()
-          .forEach(
-              refused ->
-                  say(
-                      id,
-                      "refuses read "
-                          + refused.ticket()
-                          + " "
-                          + refused.reason()
-                          + (refused.missing() == 0 ? "" : " " + refused.missing())));
+          .forEach(refused ->
+              say(
+                  id,
+                  "refuses read "
+                      + refused.ticket()
+                      + " "
+                      + refused.reason()
+                      + (refused.missing() == 0 ? "" : " " + refused.missing())));
       ready
           .transfers()
-          .forEach(
-              transfer ->
-                  say(
-                      id,
-                      "wants a snapshot of " + transfer.index() + " streamed to " + transfer.to()));
+          .forEach(transfer ->
+              say(id, "wants a snapshot of " + transfer.index() + " streamed to " + transfer.to()));
     }
   }
 
@@ -353,20 +348,18 @@ final class Script {
   }
 
   private void show(int only) {
-    replicas.forEach(
-        (id, r) -> {
-          if (only == 0 || only == id) {
-            out.append(r.core.status()).append('\n');
-            r.unsynced.forEach(
-                persist ->
-                    out.append("  unsynced #")
-                        .append(persist.number())
-                        .append(' ')
-                        .append(persist.entries())
-                        .append(" then ")
-                        .append(persist.thenSend())
-                        .append('\n'));
-          }
-        });
+    replicas.forEach((id, r) -> {
+      if (only == 0 || only == id) {
+        out.append(r.core.status()).append('\n');
+        r.unsynced.forEach(persist ->
+            out.append("  unsynced #")
+                .append(persist.number())
+                .append(' ')
+                .append(persist.entries())
+                .append(" then ")
+                .append(persist.thenSend())
+                .append('\n'));
+      }
+    });
   }
 }

@@ -162,29 +162,26 @@ final class SlotWorld implements AutoCloseable {
     @Override
     public void sendPiece(int node, int group, SlotChange.Piece piece) {
       pieces.add(piece);
-      letters.add(
-          () -> {
-            group(group).replica.slots().onPiece(node(), piece);
-            group(group).cycle();
-          });
+      letters.add(() -> {
+        group(group).replica.slots().onPiece(node(), piece);
+        group(group).cycle();
+      });
     }
 
     @Override
     public void inquire(int node, int group, Inquiry inquiry) {
-      letters.add(
-          () -> {
-            group(group).replica.transactions().onInquiry(node(), inquiry);
-            group(group).cycle();
-          });
+      letters.add(() -> {
+        group(group).replica.transactions().onInquiry(node(), inquiry);
+        group(group).cycle();
+      });
     }
 
     @Override
     public void replyToPiece(int node, int group, SlotReply reply) {
-      letters.add(
-          () -> {
-            group(group).replica.slots().onReply(node(), reply);
-            group(group).cycle();
-          });
+      letters.add(() -> {
+        group(group).replica.slots().onReply(node(), reply);
+        group(group).cycle();
+      });
     }
 
     @Override

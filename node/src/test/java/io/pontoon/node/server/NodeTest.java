@@ -111,11 +111,10 @@ class NodeTest {
   @Test
   void aSmallLogGetsASnapshotByAgeAndKeepsTheInitialDefaultExpiry() throws Exception {
     configure(1);
-    configs.replaceAll(
-        config ->
-            config
-                .with(NodeConfig.SNAPSHOT_AFTER_AGE, 50)
-                .with(NodeConfig.CLUSTER_DEFAULT_EXPIRY, 3600));
+    configs.replaceAll(config ->
+        config
+            .with(NodeConfig.SNAPSHOT_AFTER_AGE, 50)
+            .with(NodeConfig.CLUSTER_DEFAULT_EXPIRY, 3600));
     start();
     router.command("SET", "k", "v");
     Await.until("a snapshot with the key", 30, () -> aSnapshotCoversTheKey(nodes.getFirst()));
@@ -126,11 +125,10 @@ class NodeTest {
 
   private static boolean aSnapshotCoversTheKey(Node node) {
     return node.lanes().status(1, 0, new WalStatus(0, 0, 0, new int[0])).replicas().stream()
-        .anyMatch(
-            replica ->
-                replica.group() > 0
-                    && replica.keys() == 1
-                    && replica.snapshotIndex() == replica.applied());
+        .anyMatch(replica ->
+            replica.group() > 0
+                && replica.keys() == 1
+                && replica.snapshotIndex() == replica.applied());
   }
 
   @Test
@@ -193,16 +191,15 @@ class NodeTest {
     TestRouter asking = router;
     Thread asked =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    while (!stopped.isDone()) {
-                      asking.command("SET", "k", "unsure");
-                    }
-                  } catch (InterruptedException | AssertionError unanswered) {
-                    // as it should be
-                  }
-                });
+            .start(() -> {
+              try {
+                while (!stopped.isDone()) {
+                  asking.command("SET", "k", "unsure");
+                }
+              } catch (InterruptedException | AssertionError unanswered) {
+                // as it should be
+              }
+            });
     Exception why = stopped.get(300, TimeUnit.SECONDS);
     asked.interrupt();
     asked.join();

@@ -110,23 +110,21 @@ class RejoinTest {
   private Status status(int node, int group) {
     CompletableFuture<Status> answer = new CompletableFuture<>();
     Lane lane = nodes[node].lanes().of(group);
-    lane.call(
-        () -> {
-          Replica replica = lane.replicas().find(group);
-          answer.complete(replica == null ? null : replica.raftStatus());
-        });
+    lane.call(() -> {
+      Replica replica = lane.replicas().find(group);
+      answer.complete(replica == null ? null : replica.raftStatus());
+    });
     return answer.join();
   }
 
   /** Every group has three voters by the map, and this node holds one with a new name. */
   private boolean isBack(int seenBy, int node) {
     return nodes[seenBy].map().groups().stream()
-        .allMatch(
-            g ->
-                g.isSteady()
-                    && g.replicas().size() == 3
-                    && g.replicaOn(node) != null
-                    && g.replicaOn(node).id() > g.founders());
+        .allMatch(g ->
+            g.isSteady()
+                && g.replicas().size() == 3
+                && g.replicaOn(node) != null
+                && g.replicaOn(node).id() > g.founders());
   }
 
   private void put(int from, int to) throws InterruptedException {

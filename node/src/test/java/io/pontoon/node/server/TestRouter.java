@@ -155,25 +155,24 @@ final class TestRouter implements AutoCloseable {
     loops
         .all()
         .getFirst()
-        .execute(
-            () -> {
-              if (link.isUp()) {
-                ByteBuf frame =
-                    Frame.begin(io.netty.buffer.ByteBufAllocator.DEFAULT, Frame.CLIENT, 256);
-                ClientBatch.write(
-                    frame,
-                    group,
-                    id,
-                    map.slotsEpoch(),
-                    seq == 0 ? ReadTerms.LEADER.word() : session,
-                    seq,
-                    seq == 0 ? 0 : seq - 1,
-                    1,
-                    commands,
-                    commands.length);
-                link.send(Frame.finish(frame));
-              }
-            });
+        .execute(() -> {
+          if (link.isUp()) {
+            ByteBuf frame =
+                Frame.begin(io.netty.buffer.ByteBufAllocator.DEFAULT, Frame.CLIENT, 256);
+            ClientBatch.write(
+                frame,
+                group,
+                id,
+                map.slotsEpoch(),
+                seq == 0 ? ReadTerms.LEADER.word() : session,
+                seq,
+                seq == 0 ? 0 : seq - 1,
+                1,
+                commands,
+                commands.length);
+            link.send(Frame.finish(frame));
+          }
+        });
     return queue.poll(1, TimeUnit.SECONDS);
   }
 

@@ -222,12 +222,11 @@ class HashesProperties {
     put(other, "was", "here", 3);
     keyspace.copies().copy(find(keyspace, KEY), other, 0, other.length, Keyspace.NO_EXPIRY, seed);
     assertEquals(model, all(keyspace, other));
-    model.forEach(
-        (field, value) -> {
-          byte[] name = bytes(field);
-          assertTrue(hashes.find(find(keyspace, other), name, 0, name.length), field);
-          assertEquals(value, value(hashes));
-        });
+    model.forEach((field, value) -> {
+      byte[] name = bytes(field);
+      assertTrue(hashes.find(find(keyspace, other), name, 0, name.length), field);
+      assertEquals(value, value(hashes));
+    });
     put(other, "more", "", 4);
     assertEquals(model, all(keyspace, KEY), "the copy is one of its own");
     keyspace.copies().rename(find(keyspace, KEY), other, 0, other.length, seed + 1);

@@ -315,10 +315,9 @@ class KeyspaceProperties {
     Keyspace straight = new Keyspace(seed + 1);
     pair.model
         .descendingMap()
-        .forEach(
-            (key, held) ->
-                straight.putString(
-                    bytes(key), 0, key.length(), held.value, 0, held.value.length, held.expireAt));
+        .forEach((key, held) ->
+            straight.putString(
+                bytes(key), 0, key.length(), held.value, 0, held.value.length, held.expireAt));
     assertEquals(straight.digest(), pair.keyspace.digest());
     byte[] k = bytes(pair.model.firstKey());
     long entry = straight.find(k, 0, k.length, Long.MIN_VALUE);

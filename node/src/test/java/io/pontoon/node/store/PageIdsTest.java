@@ -50,12 +50,11 @@ class PageIdsTest {
         model.computeIfPresent(id, (_, count) -> count == 1 ? null : count - 1);
       }
     }
-    model.forEach(
-        (id, count) -> {
-          for (int i = 0; i < count; i++) {
-            ids.remove(SLOT, id, false);
-          }
-        });
+    model.forEach((id, count) -> {
+      for (int i = 0; i < count; i++) {
+        ids.remove(SLOT, id, false);
+      }
+    });
     assertEquals(0, ids.bytes());
   }
 

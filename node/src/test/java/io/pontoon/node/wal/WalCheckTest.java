@@ -232,12 +232,11 @@ class WalCheckTest {
       assertTrue(
           report.damages().stream()
               .flatMap(damage -> damage.lost().stream())
-              .anyMatch(
-                  lost ->
-                      lost.content() == Content.ENTRIES
-                          && lost.group() == group
-                          && lost.first() <= index
-                          && lost.last() >= index),
+              .anyMatch(lost ->
+                  lost.content() == Content.ENTRIES
+                      && lost.group() == group
+                      && lost.first() <= index
+                      && lost.last() >= index),
           () -> entry + " is missing, and no damage tells of it: " + report);
     }
   }
@@ -293,59 +292,55 @@ class WalCheckTest {
 
   @Test
   void aFlippedBitIsToldWithTheEntriesThatItHit() {
-    all(
-        (disk, files, random) -> {
-          String file = oneOf(files, random);
-          long at = random.nextInt(disk.contents(file).length);
-          disk.flip(file, at, random.nextInt(8));
-          return new Hit(file, at, at + 1);
-        });
+    all((disk, files, random) -> {
+      String file = oneOf(files, random);
+      long at = random.nextInt(disk.contents(file).length);
+      disk.flip(file, at, random.nextInt(8));
+      return new Hit(file, at, at + 1);
+    });
     assertTrue(told > SEEDS / 3, "told exactly: " + told + " of " + refused);
     assertTrue(cut > 0);
   }
 
   @Test
   void aLostSectorIsToldWithTheEntriesThatItHit() {
-    all(
-        (disk, files, random) -> {
-          String file = oneOf(files, random);
-          byte[] bytes = disk.contents(file);
-          int from = random.nextInt(bytes.length / 512 + 1) * 512;
-          int to = Math.min(bytes.length, from + 512);
-          byte[] before = bytes.clone();
-          random.nextBytes(bytes); // what another file held
-          byte[] damaged = before.clone();
-          System.arraycopy(bytes, from, damaged, from, to - from);
-          disk.put(file, damaged);
-          return from < to ? new Hit(file, from, to) : null;
-        });
+    all((disk, files, random) -> {
+      String file = oneOf(files, random);
+      byte[] bytes = disk.contents(file);
+      int from = random.nextInt(bytes.length / 512 + 1) * 512;
+      int to = Math.min(bytes.length, from + 512);
+      byte[] before = bytes.clone();
+      random.nextBytes(bytes); // what another file held
+      byte[] damaged = before.clone();
+      System.arraycopy(bytes, from, damaged, from, to - from);
+      disk.put(file, damaged);
+      return from < to ? new Hit(file, from, to) : null;
+    });
     assertTrue(told > SEEDS / 8, "told exactly: " + told + " of " + refused);
   }
 
   @Test
   void aFileThatWasCutIsToldWithTheEntriesThatItHeld() {
-    all(
-        (disk, files, random) -> {
-          String file = oneOf(files, random);
-          byte[] bytes = disk.contents(file);
-          int at = random.nextInt(bytes.length);
-          disk.put(file, Arrays.copyOf(bytes, at));
-          return new Hit(file, at, bytes.length);
-        });
+    all((disk, files, random) -> {
+      String file = oneOf(files, random);
+      byte[] bytes = disk.contents(file);
+      int at = random.nextInt(bytes.length);
+      disk.put(file, Arrays.copyOf(bytes, at));
+      return new Hit(file, at, bytes.length);
+    });
     assertTrue(refused > SEEDS / 3 && cut > 0, refused + " " + cut);
   }
 
   @Test
   void aFileThatIsGoneIsToldWithTheEntriesThatItHeld() {
-    all(
-        (disk, files, random) -> {
-          if (files.size() < 3) {
-            return null;
-          }
-          String file = files.get(random.nextInt(1, files.size() - 1));
-          disk.delete(file);
-          return new Hit(file, 0, Long.MAX_VALUE);
-        });
+    all((disk, files, random) -> {
+      if (files.size() < 3) {
+        return null;
+      }
+      String file = files.get(random.nextInt(1, files.size() - 1));
+      disk.delete(file);
+      return new Hit(file, 0, Long.MAX_VALUE);
+    });
     assertTrue(refused > SEEDS / 3, "refused: " + refused);
   }
 

@@ -119,20 +119,19 @@ final class WalModel {
 
   List<String> describe() {
     List<String> lines = new ArrayList<>();
-    groups.forEach(
-        (id, g) ->
-            lines.add(
-                line(
-                    new WalGroup(
-                        id,
-                        g.term,
-                        g.votedFor,
-                        g.mark,
-                        g.markTerm,
-                        g.metadata,
-                        g.settled,
-                        0,
-                        List.copyOf(g.log.values())))));
+    groups.forEach((id, g) ->
+        lines.add(
+            line(
+                new WalGroup(
+                    id,
+                    g.term,
+                    g.votedFor,
+                    g.mark,
+                    g.markTerm,
+                    g.metadata,
+                    g.settled,
+                    0,
+                    List.copyOf(g.log.values())))));
     return lines;
   }
 

@@ -61,13 +61,12 @@ final class WalRig {
   /** Submits one batch of these; they count as acknowledged when the log says so. */
   void submit(WalModel.Op... batchOps) {
     WalBatch batch =
-        wal.newBatch(
-            (b, failure) -> {
-              lastFailure = failure;
-              if (failure == null) {
-                acknowledged += batchOps.length;
-              }
-            });
+        wal.newBatch((b, failure) -> {
+          lastFailure = failure;
+          if (failure == null) {
+            acknowledged += batchOps.length;
+          }
+        });
     for (WalModel.Op op : batchOps) {
       fill(batch, op);
       ops.add(op);

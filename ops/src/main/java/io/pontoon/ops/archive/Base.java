@@ -27,9 +27,8 @@ public record Base(BaseName name, Manifest manifest) {
   public boolean precedes(Cut later) {
     SortedMap<Integer, Long> indexes = cut().indexes();
     return later.marks().stream()
-        .allMatch(
-            mark ->
-                indexes.tailMap(mark.group()).isEmpty()
-                    || mark.index() >= indexes.getOrDefault(mark.group(), Long.MAX_VALUE));
+        .allMatch(mark ->
+            indexes.tailMap(mark.group()).isEmpty()
+                || mark.index() >= indexes.getOrDefault(mark.group(), Long.MAX_VALUE));
   }
 }

@@ -99,12 +99,11 @@ public record Branch(LogName first, LogName second) {
     boolean contradicts(Side other) {
       return (Math.min(objects, other.objects) == OBJECTS_COMPARED && !ranges.equals(other.ranges))
           || checksums.entrySet().stream()
-              .anyMatch(
-                  entry ->
-                      !other
-                          .checksums
-                          .getOrDefault(entry.getKey(), entry.getValue())
-                          .equals(entry.getValue()))
+              .anyMatch(entry ->
+                  !other
+                      .checksums
+                      .getOrDefault(entry.getKey(), entry.getValue())
+                      .equals(entry.getValue()))
           || ((continuesRun || objects > 1)
               && ranges.equals(other.ranges)
               && cuts.stream()

@@ -53,10 +53,9 @@ public record Range(List<LogName> logs, List<Base> bases) {
     Cut cut = flush.cut();
     return bases.reversed().stream()
         .filter(base -> base.name().sequence() < listedIn.sequence() && base.precedes(cut))
-        .filter(
-            base ->
-                base.name().time() <= listedIn.time()
-                    || !Collections.disjoint(base.cut().indexes().keySet(), cut.indexes().keySet()))
+        .filter(base ->
+            base.name().time() <= listedIn.time()
+                || !Collections.disjoint(base.cut().indexes().keySet(), cut.indexes().keySet()))
         .toList();
   }
 

@@ -143,12 +143,11 @@ public final class TargetFit implements Snapshots.Keys {
     try (SourceServer server = new SourceServer(target)) {
       IndexWriter.conflict(
               value, index -> server.call("FT.INFO", new String(index.getBytes(ISO_8859_1), UTF_8)))
-          .ifPresent(
-              index -> {
-                throw refusal(
-                    "has the search index or alias '%s', which conflicts with one in the backup; remove it with FT.DROPINDEX, FT.ALIASDEL or FLUSHALL"
-                        .formatted(index));
-              });
+          .ifPresent(index -> {
+            throw refusal(
+                "has the search index or alias '%s', which conflicts with one in the backup; remove it with FT.DROPINDEX, FT.ALIASDEL or FLUSHALL"
+                    .formatted(index));
+          });
     }
   }
 
@@ -164,14 +163,13 @@ public final class TargetFit implements Snapshots.Keys {
     Set<String> wanted = names(code);
     libraries
         .codes()
-        .forEach(
-            (name, theirs) -> {
-              if (names(theirs).stream().anyMatch(wanted::contains)) {
-                throw refusal(
-                    "has the function library '%s', which conflicts with one in the backup; remove it with FUNCTION DELETE %s"
-                        .formatted(name, name));
-              }
-            });
+        .forEach((name, theirs) -> {
+          if (names(theirs).stream().anyMatch(wanted::contains)) {
+            throw refusal(
+                "has the function library '%s', which conflicts with one in the backup; remove it with FUNCTION DELETE %s"
+                    .formatted(name, name));
+          }
+        });
   }
 
   /** The names that a library defines: its own and those of its functions, which ignore case. */

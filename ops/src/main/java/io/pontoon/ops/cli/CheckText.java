@@ -125,11 +125,10 @@ final class CheckText {
     }
     String missing =
         log.missing().stream()
-            .map(
-                range ->
-                    range.first() == range.last()
-                        ? Long.toString(range.first())
-                        : range.first() + " to " + range.last())
+            .map(range ->
+                range.first() == range.last()
+                    ? Long.toString(range.first())
+                    : range.first() + " to " + range.last())
             .collect(Collectors.joining(", "));
     return "entries "
         + (log.markIndex() + 1)

@@ -156,12 +156,11 @@ public final class CommandTree implements Runnable {
       COMMANDS.forEach((name, command) -> line.addSubcommand(name, command.get()));
       line.addSubcommand(COMPLETION, new CompletionCommand(line));
       ServiceLoader.load(Verb.class).forEach(line::addSubcommand);
-      PROOFS.forEach(
-          (name, description) -> {
-            if (!line.getSubcommands().containsKey(name)) {
-              line.addSubcommand(name, absent(name, description));
-            }
-          });
+      PROOFS.forEach((name, description) -> {
+        if (!line.getSubcommands().containsKey(name)) {
+          line.addSubcommand(name, absent(name, description));
+        }
+      });
     }
   }
 

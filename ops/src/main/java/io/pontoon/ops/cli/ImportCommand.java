@@ -231,12 +231,11 @@ final class ImportCommand implements Callable<Integer> {
             allowsEmpty,
             Flag.VERIFY,
             !skipsCompare)
-        .forEach(
-            (flag, isSet) -> {
-              if (isSet) {
-                flags.add(flag);
-              }
-            });
+        .forEach((flag, isSet) -> {
+          if (isSet) {
+            flags.add(flag);
+          }
+        });
     return new ImportOptions(
         flags, TempDirectory.choose(tempDirectory), retrySeconds * 1000L, acceptedSource);
   }
@@ -304,11 +303,10 @@ final class ImportCommand implements Callable<Integer> {
               }
             },
             work -> Thread.ofPlatform().name("import").daemon().start(work));
-    shutdown.serveUntilAsked(
-        () -> {
-          following.stop();
-          shutdown.exitCode(exitCode.join());
-        });
+    shutdown.serveUntilAsked(() -> {
+      following.stop();
+      shutdown.exitCode(exitCode.join());
+    });
     return exitCode.join();
   }
 }

@@ -162,14 +162,13 @@ final class RestorePoint {
     catalog.checkHasBase();
     return restore
         .beforeFlush(id)
-        .orElseThrow(
-            () ->
-                ArchiveException.refused(
-                    "timeline "
-                        + catalog.timeline().id()
-                        + " has no flush '"
-                        + id
-                        + "' that can be undone; 'pontoon archive list' shows the IDs"));
+        .orElseThrow(() ->
+            ArchiveException.refused(
+                "timeline "
+                    + catalog.timeline().id()
+                    + " has no flush '"
+                    + id
+                    + "' that can be undone; 'pontoon archive list' shows the IDs"));
   }
 
   private static void warn(Cut cut, RecoveryPlan plan, PrintWriter out) {

@@ -77,11 +77,10 @@ public final class Probe {
         new String(body.readAllBytes(), StandardCharsets.UTF_8)
             .lines()
             .filter(line -> !line.startsWith("#") && line.contains("{") && line.contains(" "))
-            .forEach(
-                line ->
-                    found.put(
-                        line.substring(0, line.indexOf('{')),
-                        line.substring(line.lastIndexOf(' ') + 1).replaceFirst("\\.0$", "")));
+            .forEach(line ->
+                found.put(
+                    line.substring(0, line.indexOf('{')),
+                    line.substring(line.lastIndexOf(' ') + 1).replaceFirst("\\.0$", "")));
       }
       return found;
     } catch (IOException e) {

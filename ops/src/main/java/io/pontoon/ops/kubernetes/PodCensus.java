@@ -29,17 +29,16 @@ public final class PodCensus {
     List<String> pods = dns.apply(service);
     Set<String> strangers = new TreeSet<>(pods);
     List<String> differences = new ArrayList<>();
-    members.forEach(
-        (node, host) -> {
-          List<String> own = dns.apply(host);
-          own.forEach(strangers::remove);
-          if (own.stream().noneMatch(pods::contains)) {
-            differences.add(
-                ("%s is a member, but has no pod: scale up until %s runs, or remove the node with"
-                        + " NODE DECOMMISSION and NODE REMOVE")
-                    .formatted(node, host.split("\\.", 2)[0]));
-          }
-        });
+    members.forEach((node, host) -> {
+      List<String> own = dns.apply(host);
+      own.forEach(strangers::remove);
+      if (own.stream().noneMatch(pods::contains)) {
+        differences.add(
+            ("%s is a member, but has no pod: scale up until %s runs, or remove the node with"
+                    + " NODE DECOMMISSION and NODE REMOVE")
+                .formatted(node, host.split("\\.", 2)[0]));
+      }
+    });
     for (String address : strangers) {
       differences.add(
           "the pod at " + address + " is not a member of this router's cluster: see its log");

@@ -175,10 +175,8 @@ public final class LocalCluster {
       throws StartupException {
     Map<String, String> lines = new LinkedHashMap<>();
     text.lines()
-        .forEach(
-            line ->
-                lines.put(
-                    line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 2)));
+        .forEach(line ->
+            lines.put(line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 2)));
     given.forEach((name, value) -> lines.put(schema.find(name).name(), quoted(value)));
     Path file = home.resolve(LocalProcess.CONFIG);
     Layout.write(
@@ -206,10 +204,9 @@ public final class LocalCluster {
     }
     try (Stream<Path> entries = Files.list(dir)) {
       return entries
-          .filter(
-              home ->
-                  home.getFileName().toString().matches(kind.prefix() + "[0-9]+")
-                      && Files.exists(home.resolve(LocalProcess.CONFIG)))
+          .filter(home ->
+              home.getFileName().toString().matches(kind.prefix() + "[0-9]+")
+                  && Files.exists(home.resolve(LocalProcess.CONFIG)))
           .map(home -> new LocalProcess(kind, home, processLocation))
           .sorted()
           .toList();

@@ -74,13 +74,12 @@ public final class S3Files implements AutoCloseable {
             name,
             () ->
                 client
-                    .createMultipartUpload(
-                        start ->
-                            start
-                                .bucket(bucket)
-                                .key(key)
-                                .serverSideEncryption(store.encryption().algorithm())
-                                .ssekmsKeyId(store.encryption().kmsKey()))
+                    .createMultipartUpload(start ->
+                        start
+                            .bucket(bucket)
+                            .key(key)
+                            .serverSideEncryption(store.encryption().algorithm())
+                            .ssekmsKeyId(store.encryption().kmsKey()))
                     .uploadId());
     Thread onInterrupt = new Thread(() -> abort(key, id));
     Runtime.getRuntime().addShutdownHook(onInterrupt);
@@ -90,12 +89,11 @@ public final class S3Files implements AutoCloseable {
           Action.WRITE,
           name,
           () ->
-              client.completeMultipartUpload(
-                  end ->
-                      end.bucket(bucket)
-                          .key(key)
-                          .uploadId(id)
-                          .multipartUpload(upload -> upload.parts(parts))));
+              client.completeMultipartUpload(end ->
+                  end.bucket(bucket)
+                      .key(key)
+                      .uploadId(id)
+                      .multipartUpload(upload -> upload.parts(parts))));
     } catch (IOException failed) {
       abort(key, id);
       throw failed;

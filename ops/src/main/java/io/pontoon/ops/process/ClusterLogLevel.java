@@ -24,13 +24,12 @@ public final class ClusterLogLevel {
     Thread.ofPlatform()
         .name("log-level")
         .daemon()
-        .start(
-            () -> {
-              while (true) {
-                level.apply(settings.get());
-                LockSupport.parkNanos(POLL_NANOS);
-              }
-            });
+        .start(() -> {
+          while (true) {
+            level.apply(settings.get());
+            LockSupport.parkNanos(POLL_NANOS);
+          }
+        });
   }
 
   void apply(ClusterSettings settings) {

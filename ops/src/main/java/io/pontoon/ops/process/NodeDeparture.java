@@ -87,18 +87,17 @@ final class NodeDeparture {
     }
     Thread.ofVirtual()
         .name("stay")
-        .start(
-            () -> {
-              for (int waited = 0; waited < RETURN_MILLIS && !node.isReady(); waited += 1_000) {
-                pause(1_000);
-              }
-              pause(SETTLED_MILLIS);
-              pod.wanted(); // logs a missing permission long before the answer is needed
-              if (isLeaving() && !shutdown.isAsked()) {
-                log.info("node {} was leaving, but the StatefulSet was scaled up again", id());
-                ask("NODE", "RECOMMISSION", Integer.toString(id()));
-              }
-            });
+        .start(() -> {
+          for (int waited = 0; waited < RETURN_MILLIS && !node.isReady(); waited += 1_000) {
+            pause(1_000);
+          }
+          pause(SETTLED_MILLIS);
+          pod.wanted(); // logs a missing permission long before the answer is needed
+          if (isLeaving() && !shutdown.isAsked()) {
+            log.info("node {} was leaving, but the StatefulSet was scaled up again", id());
+            ask("NODE", "RECOMMISSION", Integer.toString(id()));
+          }
+        });
   }
 
   /** Returns when the node may stop. */

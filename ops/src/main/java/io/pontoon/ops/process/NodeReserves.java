@@ -65,15 +65,14 @@ final class NodeReserves implements DiskReserve {
 
   private Map<Path, Long> byDirectory() {
     Map<Path, Long> reserves = new HashMap<>();
-    nodes.forEach(
-        (node, config) -> {
-          Path data = config.get(NodeConfig.DATA_DIR);
-          Path cold = config.get(NodeConfig.TIERING_DIR);
-          reserves.put(data, node.reservedBytes());
-          if (AnnouncedReserves.volumeOf(cold) != AnnouncedReserves.volumeOf(data)) {
-            reserves.merge(cold, node.reservedColdBytes(), Math::max);
-          }
-        });
+    nodes.forEach((node, config) -> {
+      Path data = config.get(NodeConfig.DATA_DIR);
+      Path cold = config.get(NodeConfig.TIERING_DIR);
+      reserves.put(data, node.reservedBytes());
+      if (AnnouncedReserves.volumeOf(cold) != AnnouncedReserves.volumeOf(data)) {
+        reserves.merge(cold, node.reservedColdBytes(), Math::max);
+      }
+    });
     reserves
         .entrySet()
         .removeIf(each -> each.getValue() == 0 || AnnouncedReserves.volumeOf(each.getKey()) == 0);

@@ -48,12 +48,11 @@ public final class CommandHelp {
     }
     return find(topic)
         .map(CommandHelp::describe)
-        .orElseGet(
-            () ->
-                "ERROR: no such command or group; "
-                    + Spelling.nearest(name, commands().map(CommandSpec::name).toList())
-                        .map(near -> "did you mean " + near.toUpperCase(Locale.ROOT) + "?")
-                        .orElse("HELP lists the groups"));
+        .orElseGet(() ->
+            "ERROR: no such command or group; "
+                + Spelling.nearest(name, commands().map(CommandSpec::name).toList())
+                    .map(near -> "did you mean " + near.toUpperCase(Locale.ROOT) + "?")
+                    .orElse("HELP lists the groups"));
   }
 
   /** The words that may follow {@code before}. */

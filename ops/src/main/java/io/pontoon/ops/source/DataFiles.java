@@ -160,12 +160,11 @@ public final class DataFiles implements AutoCloseable {
   private static String unescape(String quoted) {
     return ESCAPE
         .matcher(quoted)
-        .replaceAll(
-            escape ->
-                Matcher.quoteReplacement(
-                    escape.group(1) == null
-                        ? escape.group(2)
-                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
+        .replaceAll(escape ->
+            Matcher.quoteReplacement(
+                escape.group(1) == null
+                    ? escape.group(2)
+                    : Character.toString(Integer.parseInt(escape.group(1), 16))));
   }
 
   public List<Path> files() {

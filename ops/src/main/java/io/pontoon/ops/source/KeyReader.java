@@ -88,24 +88,23 @@ public final class KeyReader implements AutoCloseable {
   /** The numbers of the databases that may hold keys. */
   public SortedSet<Integer> databases() {
     SortedSet<Integer> numbers = new TreeSet<>(Set.of(0));
-    forEachMaster(
-        place -> {
-          Reply info = call(place, 0, "INFO", "keyspace");
-          if (info == null) {
-            return;
-          }
-          for (String name : SourceServer.fields(info).keySet()) {
-            if (name.matches("db[0-9]{1,9}")) {
-              numbers.add(Integer.parseInt(name.substring(2)));
-            }
-          }
-          // During an outage Pontoon lists the databases that it last knew, which may be too few.
-          boolean isIncomplete = info.isError() || info.utf8().contains("# Stale counts");
-          boolean mustProbe = isIncomplete && mayHaveSeveralDatabases(place);
-          for (int number = 1; mustProbe && exists(place, number); number++) {
-            numbers.add(number);
-          }
-        });
+    forEachMaster(place -> {
+      Reply info = call(place, 0, "INFO", "keyspace");
+      if (info == null) {
+        return;
+      }
+      for (String name : SourceServer.fields(info).keySet()) {
+        if (name.matches("db[0-9]{1,9}")) {
+          numbers.add(Integer.parseInt(name.substring(2)));
+        }
+      }
+      // During an outage Pontoon lists the databases that it last knew, which may be too few.
+      boolean isIncomplete = info.isError() || info.utf8().contains("# Stale counts");
+      boolean mustProbe = isIncomplete && mayHaveSeveralDatabases(place);
+      for (int number = 1; mustProbe && exists(place, number); number++) {
+        numbers.add(number);
+      }
+    });
     return numbers;
   }
 
@@ -118,13 +117,12 @@ public final class KeyReader implements AutoCloseable {
   public void requireReadable() {
     List<byte[]> probe = List.of("\u0001import probe".getBytes(StandardCharsets.US_ASCII));
     for (int database : databases()) {
-      forEachMaster(
-          place -> {
-            Reply page = call(place, database, "SCAN", "0", "COUNT", "1");
-            if (page != null && page.isError()) {
-              throw refused(place, "SCAN", page);
-            }
-          });
+      forEachMaster(place -> {
+        Reply page = call(place, database, "SCAN", "0", "COUNT", "1");
+        if (page != null && page.isError()) {
+          throw refused(place, "SCAN", page);
+        }
+      });
       types(database, probe);
       dump(database, probe, (i, dump, expireAt) -> {});
     }

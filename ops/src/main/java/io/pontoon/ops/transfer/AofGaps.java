@@ -85,9 +85,8 @@ final class AofGaps implements Consumer<SourceCommand> {
                   defaults.stream().map(inPontoon::shown).collect(Collectors.joining(", ")),
                   REMEDY));
     }
-    gaps.forEach(
-        gap ->
-            out.accept(
-                "note: keys may differ from the server's, because %s; %s".formatted(gap, REMEDY)));
+    gaps.forEach(gap ->
+        out.accept(
+            "note: keys may differ from the server's, because %s; %s".formatted(gap, REMEDY)));
   }
 }

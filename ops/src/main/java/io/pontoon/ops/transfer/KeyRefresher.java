@@ -45,14 +45,13 @@ final class KeyRefresher {
 
         List<Key> keys = moved.take(BATCH);
         Key.byDatabase(keys)
-            .forEach(
-                (database, names) -> {
-                  if (database == MovedSlots.SWEEP.database()) {
-                    sweep(source, target);
-                  } else {
-                    refresh(source, database, names);
-                  }
-                });
+            .forEach((database, names) -> {
+              if (database == MovedSlots.SWEEP.database()) {
+                sweep(source, target);
+              } else {
+                refresh(source, database, names);
+              }
+            });
         moved.done(keys);
         Timer.pause(keys.size() < BATCH ? IDLE_MILLIS : 0);
       }

@@ -42,9 +42,8 @@ final class KeyRepair {
     }
     Comparison comparison = new Comparison(run.report(), run.options(), run.messages());
     try (KeyWriter writer = run.writer(run.report().partWithoutKeys())) {
-      forEachStale(
-          (database, names) ->
-              copy(writer, database, comparison.different(source, target, database, names)));
+      forEachStale((database, names) ->
+          copy(writer, database, comparison.different(source, target, database, names)));
       if (stale.partialCount() > 0) {
         copyFromSnapshots(writer);
       }
@@ -77,12 +76,11 @@ final class KeyRepair {
 
   private void copyFromSnapshots(KeyWriter writer) {
     run.messages().say("copying keys whose links DUMP omits from a second snapshot");
-    run.forEachSnapshot(
-        snapshot ->
-            Snapshots.read(
-                new RdbInput(snapshot.reader(), DumpInput.STRING_MAX),
-                true,
-                new SnapshotLoad(writer, stale::isPartial)));
+    run.forEachSnapshot(snapshot ->
+        Snapshots.read(
+            new RdbInput(snapshot.reader(), DumpInput.STRING_MAX),
+            true,
+            new SnapshotLoad(writer, stale::isPartial)));
     writer.finish();
   }
 

@@ -63,15 +63,14 @@ final class LateTtls implements AutoCloseable {
     batch.forEach(keys::remove);
     try {
       Key.byDatabase(batch)
-          .forEach(
-              (database, names) -> {
-                long[] deadlines = source.deadlines(database, names);
-                for (int i = 0; i < deadlines.length; i++) {
-                  if (deadlines[i] >= 0) {
-                    deadline.accept(new Key(database, names.get(i)), deadlines[i]);
-                  }
-                }
-              });
+          .forEach((database, names) -> {
+            long[] deadlines = source.deadlines(database, names);
+            for (int i = 0; i < deadlines.length; i++) {
+              if (deadlines[i] >= 0) {
+                deadline.accept(new Key(database, names.get(i)), deadlines[i]);
+              }
+            }
+          });
     } catch (SourceException e) {
       isRefused = true;
       keys.clear();

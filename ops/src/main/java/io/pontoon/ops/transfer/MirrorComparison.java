@@ -131,16 +131,15 @@ final class MirrorComparison {
   private Map<Key, String> recheck(Set<Key> keys) {
     Map<Key, String> found = new LinkedHashMap<>();
     Key.byDatabase(keys)
-        .forEach(
-            (database, names) -> {
-              for (int at = 0; at < names.size(); ) {
-                List<byte[]> rest = names.subList(at, names.size());
-                Look look = hold.atOneBatch(() -> look(database, rest));
-                found.putAll(look.differences);
-                at += look.count;
-                showProgress();
-              }
-            });
+        .forEach((database, names) -> {
+          for (int at = 0; at < names.size(); ) {
+            List<byte[]> rest = names.subList(at, names.size());
+            Look look = hold.atOneBatch(() -> look(database, rest));
+            found.putAll(look.differences);
+            at += look.count;
+            showProgress();
+          }
+        });
     hold.release();
     return found;
   }

@@ -106,9 +106,8 @@ public final class MirrorReader implements AutoCloseable {
   public List<List<byte[]>> definitions() {
     return ask(Words.of("MIRROR", "DEFINITIONS")).parts().stream()
         .map(line -> io.pontoon.ops.shell.Words.split(line.utf8()))
-        .map(
-            words ->
-                words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
+        .map(words ->
+            words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
         .toList();
   }
 

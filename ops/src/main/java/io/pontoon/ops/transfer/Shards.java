@@ -238,12 +238,11 @@ final class Shards implements AutoCloseable {
         free.stream()
             .filter(master -> match.test(shard, master))
             .findFirst()
-            .ifPresent(
-                master -> {
-                  free.remove(master);
-                  orphans.remove(shard);
-                  follow(shard, nodes, master);
-                });
+            .ifPresent(master -> {
+              free.remove(master);
+              orphans.remove(shard);
+              follow(shard, nodes, master);
+            });
       }
     }
     orphans.forEach(this::retire);

@@ -26,12 +26,10 @@ final class OldDumpsTest {
   private BackupSummary dump(String time, SearchCatalog catalog) throws IOException {
     Path file = directory.resolve("old.rdb");
     new DumpFile(file, "cluster", Instant.parse(time).toEpochMilli(), 1)
-        .save(
-            to -> {
-              to.about(
-                  RdbWriter.SEARCH_CATALOG, Base64.getEncoder().encodeToString(catalog.encode()));
-              return 0;
-            });
+        .save(to -> {
+          to.about(RdbWriter.SEARCH_CATALOG, Base64.getEncoder().encodeToString(catalog.encode()));
+          return 0;
+        });
     return BackupSummary.read(file);
   }
 

@@ -55,13 +55,12 @@ class DirectoryStoreTest {
   void aListingHasNoHoleWhileObjectsAreAdded() throws Exception {
     ObjectStore store = new DirectoryStore(dir);
     FutureTask<Void> writer =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < 4_000; i++) {
-                Files.createFile(dir.resolve("%04d".formatted(i)));
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 4_000; i++) {
+            Files.createFile(dir.resolve("%04d".formatted(i)));
+          }
+          return null;
+        });
     Thread.ofPlatform().start(writer);
     try {
       while (!writer.isDone()) {

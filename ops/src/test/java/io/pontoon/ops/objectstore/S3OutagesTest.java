@@ -25,10 +25,9 @@ final class S3OutagesTest implements Clock {
     return assertThrows(
             StoreException.class,
             () ->
-                outages.outlast(
-                    () -> {
-                      throw new StoreException(kind, "fails", null);
-                    }))
+                outages.outlast(() -> {
+                  throw new StoreException(kind, "fails", null);
+                }))
         .kind();
   }
 

@@ -148,8 +148,7 @@ public final class ClusterActivity {
               .ask(source.member(), MessageCodec.encode(request), PATIENCE_NANOS)
               .thenApply(bytes -> MessageCodec.decode(Report.class, bytes));
     }
-    return report.handle(
-        (found, failure) ->
-            failure == null ? new Survey.Part(source, found, "") : Survey.Part.silent(source));
+    return report.handle((found, failure) ->
+        failure == null ? new Survey.Part(source, found, "") : Survey.Part.silent(source));
   }
 }

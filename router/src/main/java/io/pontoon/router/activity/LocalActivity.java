@@ -81,13 +81,12 @@ final class LocalActivity {
     Queue<Ranked> lastFirst =
         new PriorityQueue<>(
             Comparator.comparing(Ranked::rank, ClientRank.FIRST_TO_LAST.reversed()));
-    loop.forEachClient(
-        client -> {
-          lastFirst.add(new Ranked(ClientRank.of(client), client));
-          if (lastFirst.size() > count) {
-            lastFirst.remove();
-          }
-        });
+    loop.forEachClient(client -> {
+      lastFirst.add(new Ranked(ClientRank.of(client), client));
+      if (lastFirst.size() > count) {
+        lastFirst.remove();
+      }
+    });
     return lastFirst.stream()
         .map(each -> new Report.Client(each.rank, ClientFields.line(each.client, CLIENT_VALUE_MAX)))
         .toList();

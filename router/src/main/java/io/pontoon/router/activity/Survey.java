@@ -79,12 +79,10 @@ public final class Survey {
 
   private <T> Stream<From<T>> all(Function<Report, List<T>> entries) {
     return parts.stream()
-        .flatMap(
-            part ->
-                part.report == null
-                    ? Stream.empty()
-                    : entries.apply(part.report).stream()
-                        .map(entry -> new From<>(part.source, entry)));
+        .flatMap(part ->
+            part.report == null
+                ? Stream.empty()
+                : entries.apply(part.report).stream().map(entry -> new From<>(part.source, entry)));
   }
 
   private Stream<Map<String, Object>> slow(Permissions user) {
@@ -158,12 +156,11 @@ public final class Survey {
   private Stream<Map<String, Object>> clients() {
     return all(Report::clients)
         .sorted(Comparator.comparing(each -> each.entry.rank(), ClientRank.FIRST_TO_LAST))
-        .map(
-            each -> {
-              Map<String, Object> fields = ReplyValue.map();
-              fields.put("router", each.source.name());
-              fields.put("client-info", each.entry.line().getBytes(ISO_8859_1));
-              return fields;
-            });
+        .map(each -> {
+          Map<String, Object> fields = ReplyValue.map();
+          fields.put("router", each.source.name());
+          fields.put("client-info", each.entry.line().getBytes(ISO_8859_1));
+          return fields;
+        });
   }
 }

@@ -24,16 +24,13 @@ final class Placeholders {
     List<String> warnings = new ArrayList<>();
     values
         .rules()
-        .forEach(
-            (user, rules) -> {
-              if (rules.stream()
-                  .anyMatch(rule -> rule.startsWith(">") && isOne(rule.substring(1)))) {
-                warnings.add(
-                    warning(
-                        "the password of user '" + user + "'",
-                        "PONTOON_REQUIREPASS or PONTOON_USER"));
-              }
-            });
+        .forEach((user, rules) -> {
+          if (rules.stream().anyMatch(rule -> rule.startsWith(">") && isOne(rule.substring(1)))) {
+            warnings.add(
+                warning(
+                    "the password of user '" + user + "'", "PONTOON_REQUIREPASS or PONTOON_USER"));
+          }
+        });
     if (isOne(config.get(SentinelConfig.PASSWORD))) {
       warnings.add(warning(SentinelConfig.PASSWORD.name(), SentinelConfig.PASSWORD.environment()));
     }

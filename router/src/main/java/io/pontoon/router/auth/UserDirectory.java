@@ -89,13 +89,12 @@ public final class UserDirectory {
   /** A loop has a new map; another loop may have had a newer one. */
   void follow(ClusterMap map) {
     boolean agreed = map.clusterId() != 0;
-    change(
-        old ->
-            old.cluster == null
-                    || map.users().revision() > old.cluster.revision()
-                    || agreed && !old.agreed
-                ? new Sources(map.users(), agreed, old.own)
-                : old);
+    change(old ->
+        old.cluster == null
+                || map.users().revision() > old.cluster.revision()
+                || agreed && !old.agreed
+            ? new Sources(map.users(), agreed, old.own)
+            : old);
   }
 
   /** Sets the start values that the map does not have; {@link UserChange#NONE} when it has all. */

@@ -170,34 +170,32 @@ public final class ClientGateway {
       RouterLoop loop = loopList.get(i);
       int lane = i;
       loop.scheduler()
-          .execute(
-              () -> {
-                ClusterClient clusterClient =
-                    new ClusterClient(
-                        networks,
-                        finder,
-                        allocator,
-                        loop.scheduler(),
-                        self,
-                        settings,
-                        reading,
-                        clock,
-                        randomness,
-                        RouteMeters.of(metrics),
-                        loop.cachedReads().meters(),
-                        loop::wake);
-                loop.start(clusterClient, facts.onLane(lane), randomness, dispatchers);
-                clusterClient.start(
-                    bootstrap,
-                    () -> {
-                      loop.configure(clusterClient.table().map().settings());
-                      facts
-                          .access()
-                          .follow(
-                              clusterClient, loop.waking(), loop.dispatcher()::applyStartOptions);
-                      onMap.accept(clusterClient);
-                    });
-              });
+          .execute(() -> {
+            ClusterClient clusterClient =
+                new ClusterClient(
+                    networks,
+                    finder,
+                    allocator,
+                    loop.scheduler(),
+                    self,
+                    settings,
+                    reading,
+                    clock,
+                    randomness,
+                    RouteMeters.of(metrics),
+                    loop.cachedReads().meters(),
+                    loop::wake);
+            loop.start(clusterClient, facts.onLane(lane), randomness, dispatchers);
+            clusterClient.start(
+                bootstrap,
+                () -> {
+                  loop.configure(clusterClient.table().map().settings());
+                  facts
+                      .access()
+                      .follow(clusterClient, loop.waking(), loop.dispatcher()::applyStartOptions);
+                  onMap.accept(clusterClient);
+                });
+          });
     }
   }
 
@@ -211,15 +209,14 @@ public final class ClientGateway {
     RouterLoop first = loopList.getFirst();
     first
         .scheduler()
-        .execute(
-            () -> {
-              ProbedNodes probed = new ProbedNodes(monitor, first.clusterClient(), members);
-              probedNodes = probed;
-              monitor.start(probed);
-              for (RouterLoop loop : loopList) {
-                loop.scheduler().execute(() -> loop.clusterClient().probedBy(probed));
-              }
-            });
+        .execute(() -> {
+          ProbedNodes probed = new ProbedNodes(monitor, first.clusterClient(), members);
+          probedNodes = probed;
+          monitor.start(probed);
+          for (RouterLoop loop : loopList) {
+            loop.scheduler().execute(() -> loop.clusterClient().probedBy(probed));
+          }
+        });
   }
 
   /**

@@ -120,14 +120,12 @@ public final class ClusterClient implements NodeSender {
     this.meters = meters;
     this.wake = wake;
     this.nodes =
-        new NodeLinks(
-            id ->
-                new NodeLink(id, finder.node(id), networks.apply(id), allocator, loop, self, this));
+        new NodeLinks(id ->
+            new NodeLink(id, finder.node(id), networks.apply(id), allocator, loop, self, this));
     this.finder = finder;
     this.groups =
-        new GroupLinks(
-            (group, replicas) ->
-                new GroupLink(group, replicas, settings, this, randomness, meters));
+        new GroupLinks((group, replicas) ->
+            new GroupLink(group, replicas, settings, this, randomness, meters));
     this.demand = new GroupDemand(nodes, groups, clock.monotonicNanos());
     this.ownNode = reading.node();
     this.reserveRounds = new ReserveRounds(groups, nodes);

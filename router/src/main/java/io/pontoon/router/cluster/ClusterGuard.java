@@ -139,12 +139,11 @@ public final class ClusterGuard {
 
   private static String conflict(List<ClusterMap> clusters) {
     return clusters.stream()
-        .map(
-            map ->
-                "ID %x on %s"
-                    .formatted(
-                        map.clusterId(),
-                        map.nodes().stream().limit(5).map(ClusterGuard::address).toList()))
+        .map(map ->
+            "ID %x on %s"
+                .formatted(
+                    map.clusterId(),
+                    map.nodes().stream().limit(5).map(ClusterGuard::address).toList()))
         .collect(
             Collectors.joining(
                 " and ",

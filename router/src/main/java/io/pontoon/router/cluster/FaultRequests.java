@@ -79,12 +79,11 @@ public final class FaultRequests {
       return false;
     }
     new TreeMap<>(rounds)
-        .forEach(
-            (id, round) -> {
-              if (now - round.deadline >= 0) {
-                end(id);
-              }
-            });
+        .forEach((id, round) -> {
+          if (now - round.deadline >= 0) {
+            end(id);
+          }
+        });
     return true;
   }
 

@@ -124,14 +124,13 @@ public final class ConsoleState {
   private static JsonObject archive(ClusterStatus cluster) {
     JsonObject json = new JsonObject();
     ArchiveView.of(cluster)
-        .forEach(
-            (name, value) -> {
-              if (value instanceof Number number) {
-                json.addProperty(name, number);
-              } else {
-                json.addProperty(name, value.toString());
-              }
-            });
+        .forEach((name, value) -> {
+          if (value instanceof Number number) {
+            json.addProperty(name, number);
+          } else {
+            json.addProperty(name, value.toString());
+          }
+        });
     return json;
   }
 

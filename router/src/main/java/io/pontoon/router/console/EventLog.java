@@ -124,11 +124,10 @@ final class EventLog {
       }
     }
     leaders = found;
-    groupsByLeader.forEach(
-        (leader, groups) ->
-            add(
-                (leader == 0 ? "No leader is known for " : "node" + leader + " now leads ")
-                    + Phrases.groups(groups)));
+    groupsByLeader.forEach((leader, groups) ->
+        add(
+            (leader == 0 ? "No leader is known for " : "node" + leader + " now leads ")
+                + Phrases.groups(groups)));
   }
 
   private void add(String text) {

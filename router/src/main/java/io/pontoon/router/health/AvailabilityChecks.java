@@ -262,11 +262,10 @@ final class AvailabilityChecks {
 
   private Set<Integer> nodes(Predicate<NodeVitals> wanted) {
     return cluster.nodes().stream()
-        .filter(
-            answer ->
-                answer.status() == null
-                    ? links.isBehindFaultyLink(answer.node().id())
-                    : wanted.test(answer.status().vitals()))
+        .filter(answer ->
+            answer.status() == null
+                ? links.isBehindFaultyLink(answer.node().id())
+                : wanted.test(answer.status().vitals()))
         .map(answer -> answer.node().id())
         .collect(Collectors.toSet());
   }

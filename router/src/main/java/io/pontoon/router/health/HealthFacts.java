@@ -74,9 +74,8 @@ public record HealthFacts(
     Map<Long, RouterVitals> newest = new TreeMap<>();
     nodes()
         .flatMap(node -> node.vitals().routers().stream())
-        .forEach(
-            report ->
-                newest.merge(report.id(), report, (a, b) -> a.sequence() > b.sequence() ? a : b));
+        .forEach(report ->
+            newest.merge(report.id(), report, (a, b) -> a.sequence() > b.sequence() ? a : b));
     newest.put(own.id(), own);
     return newest.values().stream().filter(report -> !report.isQuiet()).toList();
   }

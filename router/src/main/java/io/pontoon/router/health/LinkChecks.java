@@ -83,10 +83,8 @@ final class LinkChecks {
     if (common.isEmpty()) {
       return Phrases.list(
           faults.stream()
-              .map(
-                  each ->
-                      "the link between %s and %s %s"
-                          .formatted(each.one, each.other, symptom(each)))
+              .map(each ->
+                  "the link between %s and %s %s".formatted(each.one, each.other, symptom(each)))
               .toList());
     }
     Fault worst = faults.stream().max(Comparator.comparing(Fault::state)).orElseThrow();

@@ -36,12 +36,11 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
     facts
         .nodes()
         .sorted(Comparator.comparingDouble(ResourceChecks::memoryUsed).reversed())
-        .forEach(
-            node -> {
-              checkMachine(node, findings);
-              checkMemoryLimit(node, findings);
-              checkFragmentation(node, findings);
-            });
+        .forEach(node -> {
+          checkMachine(node, findings);
+          checkMemoryLimit(node, findings);
+          checkFragmentation(node, findings);
+        });
     checkDiskSpace(findings);
     checkSyncs(findings);
     findings.add(
@@ -190,10 +189,9 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
     findings.add(
         Problem.DISK_FULL,
         WARNING,
-        facts.nodesWith(
-            node ->
-                hasLessFree(node.disk(), 0.5)
-                    && node.disk().shrinkPerHour() * DISK_FORECAST_HOURS > node.disk().freeBytes()),
+        facts.nodesWith(node ->
+            hasLessFree(node.disk(), 0.5)
+                && node.disk().shrinkPerHour() * DISK_FORECAST_HOURS > node.disk().freeBytes()),
         "the disk of {} will be full within " + DISK_FORECAST_HOURS + " hours" + remedy);
   }
 
@@ -216,13 +214,12 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
   }
 
   private List<String> nodesWithSyncs(ToLongFunction<Syncs> slow, int millis) {
-    return facts.nodesWith(
-        node -> {
-          Syncs syncs = node.disk().syncs();
-          long count = slow.applyAsLong(syncs);
-          return syncs.latestMillis() >= millis
-              || (count >= SLOW_SYNCS_MIN && count > Thresholds.SLOW_RATIO * syncs.count());
-        });
+    return facts.nodesWith(node -> {
+      Syncs syncs = node.disk().syncs();
+      long count = slow.applyAsLong(syncs);
+      return syncs.latestMillis() >= millis
+          || (count >= SLOW_SYNCS_MIN && count > Thresholds.SLOW_RATIO * syncs.count());
+    });
   }
 
   private void checkPlacement(Findings findings) {

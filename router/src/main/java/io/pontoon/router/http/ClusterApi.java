@@ -37,21 +37,20 @@ final class ClusterApi {
   static CompletableFuture<FullHttpResponse> status(ApiRequest request, GateClient client) {
     return client
         .call(words("CLUSTER"))
-        .thenApply(
-            reply -> {
-              if (reply.field("term").isNil()) {
-                throw new ApiException(
-                    503, "No node of the meta group answers", "retry when one is up");
-              }
-              JsonObject data = new JsonObject();
-              data.addProperty("node_id", reply.field("node_id").text());
-              data.addProperty("state", reply.field("role").text());
-              data.addProperty("is_leader", reply.field("role").text().equals("leader"));
-              data.addProperty("leader", reply.field("leader_id").text());
-              data.addProperty("term", reply.field("term").number());
-              data.addProperty("index", reply.field("commit_index").number());
-              return Responses.success(data);
-            });
+        .thenApply(reply -> {
+          if (reply.field("term").isNil()) {
+            throw new ApiException(
+                503, "No node of the meta group answers", "retry when one is up");
+          }
+          JsonObject data = new JsonObject();
+          data.addProperty("node_id", reply.field("node_id").text());
+          data.addProperty("state", reply.field("role").text());
+          data.addProperty("is_leader", reply.field("role").text().equals("leader"));
+          data.addProperty("leader", reply.field("leader_id").text());
+          data.addProperty("term", reply.field("term").number());
+          data.addProperty("index", reply.field("commit_index").number());
+          return Responses.success(data);
+        });
   }
 
   static CompletableFuture<FullHttpResponse> leader(ApiRequest request, GateClient client) {
@@ -69,46 +68,42 @@ final class ClusterApi {
    */
   static CompletableFuture<FullHttpResponse> nodeHealth(ApiRequest request, GateClient client) {
     return leaderOf(GroupInfo.META, client)
-        .thenCompose(
-            body -> {
-              CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
-              client.loop().clusterClient().admin().askStatus(status::complete);
-              client.loop().wake();
-              return status.thenApply(
-                  cluster -> {
-                    Verdict.Level level = client.loop().clients().health().verdict(cluster).level();
-                    body.addProperty("healthy", level != Verdict.Level.DOWN);
-                    body.addProperty("level", level.word());
-                    return Responses.counted(client.map(), body, 1, List.of());
-                  });
-            });
+        .thenCompose(body -> {
+          CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
+          client.loop().clusterClient().admin().askStatus(status::complete);
+          client.loop().wake();
+          return status.thenApply(cluster -> {
+            Verdict.Level level = client.loop().clients().health().verdict(cluster).level();
+            body.addProperty("healthy", level != Verdict.Level.DOWN);
+            body.addProperty("level", level.word());
+            return Responses.counted(client.map(), body, 1, List.of());
+          });
+        });
   }
 
   private static CompletableFuture<JsonObject> leaderOf(long group, GateClient client) {
     return client
         .call(words("LEADER", group))
-        .thenApply(
-            reply -> {
-              if (reply.field("leader_id").isNil()) {
-                throw new ApiException(503, "No leader elected", "retry when a majority is up");
-              }
-              JsonObject data = new JsonObject();
-              data.addProperty("leader", reply.field("leader_id").text());
-              return data;
-            });
+        .thenApply(reply -> {
+          if (reply.field("leader_id").isNil()) {
+            throw new ApiException(503, "No leader elected", "retry when a majority is up");
+          }
+          JsonObject data = new JsonObject();
+          data.addProperty("leader", reply.field("leader_id").text());
+          return data;
+        });
   }
 
   static CompletableFuture<FullHttpResponse> members(ApiRequest request, GateClient client) {
     return client
         .call(words("NODES"))
-        .thenApply(
-            reply -> {
-              JsonArray members = new JsonArray();
-              reply.field("nodes").elements().forEach(node -> members.add(member(node)));
-              JsonObject body = new JsonObject();
-              body.add("members", members);
-              return Responses.counted(client.map(), body, members.size(), List.of());
-            });
+        .thenApply(reply -> {
+          JsonArray members = new JsonArray();
+          reply.field("nodes").elements().forEach(node -> members.add(member(node)));
+          JsonObject body = new JsonObject();
+          body.add("members", members);
+          return Responses.counted(client.map(), body, members.size(), List.of());
+        });
   }
 
   private static JsonObject member(CommandReply node) {
@@ -130,16 +125,15 @@ final class ClusterApi {
     checkAddress(target, request.text("address"));
     return client
         .call(words("FAILOVER", group(request), "TO", target.id()))
-        .handle(
-            (_, thrown) -> {
-              if (thrown == null) {
-                return Responses.success("Leadership transfer initiated");
-              }
-              ApiException error = ApiException.causeOf(thrown);
-              throw error.status().code() == 503
-                  ? new ApiException(503, "Not leader", error.error())
-                  : error;
-            });
+        .handle((_, thrown) -> {
+          if (thrown == null) {
+            return Responses.success("Leadership transfer initiated");
+          }
+          ApiException error = ApiException.causeOf(thrown);
+          throw error.status().code() == 503
+              ? new ApiException(503, "Not leader", error.error())
+              : error;
+        });
   }
 
   static CompletableFuture<FullHttpResponse> join(ApiRequest request, GateClient client) {
@@ -175,17 +169,16 @@ final class ClusterApi {
       GateClient client, String name, String address) {
     int id = nodeId(name, "node_id");
     return await(client, JOIN_POLLS, () -> client.map().node(id) != null)
-        .thenCompose(
-            joined -> {
-              if (!joined) {
-                throw new ApiException(
-                    409,
-                    "node %s has not asked to join; start it with node.id=%d and cluster.seeds=%s"
-                        .formatted(name, id, address(client.map().nodes().getFirst())));
-              }
-              checkAddress(client.map().node(id), address);
-              return client.call(words("NODE", "RECOMMISSION", id));
-            })
+        .thenCompose(joined -> {
+          if (!joined) {
+            throw new ApiException(
+                409,
+                "node %s has not asked to join; start it with node.id=%d and cluster.seeds=%s"
+                    .formatted(name, id, address(client.map().nodes().getFirst())));
+          }
+          checkAddress(client.map().node(id), address);
+          return client.call(words("NODE", "RECOMMISSION", id));
+        })
         .thenApply(_ -> Responses.success("Successfully added node " + name));
   }
 
@@ -212,14 +205,12 @@ final class ClusterApi {
             .setStatus(HttpResponseStatus.ACCEPTED);
     return client
         .call(words("NODE", "DECOMMISSION", id))
-        .thenCompose(
-            _ ->
-                await(client, REMOVAL_POLLS, isEmpty)
-                    .thenCompose(_ -> client.call(words("NODE", "REMOVE", id)))
-                    // The node is already marked as leaving. An error response would wrongly claim
-                    // that nothing has changed.
-                    .handle(
-                        (_, e) -> e == null || client.map().node(id) == null ? removed : leaving));
+        .thenCompose(_ ->
+            await(client, REMOVAL_POLLS, isEmpty)
+                .thenCompose(_ -> client.call(words("NODE", "REMOVE", id)))
+                // The node is already marked as leaving. An error response would wrongly claim
+                // that nothing has changed.
+                .handle((_, e) -> e == null || client.map().node(id) == null ? removed : leaving));
   }
 
   /** Completes with whether the condition became true within {@code polls} polls. */

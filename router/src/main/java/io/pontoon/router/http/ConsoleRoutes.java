@@ -39,11 +39,10 @@ final class ConsoleRoutes {
         (request, client) -> {
           client.requirePermission("info"); // makes the browser ask for the password
           return file.run(request, client)
-              .thenApply(
-                  response -> {
-                    response.headers().set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY);
-                    return response;
-                  });
+              .thenApply(response -> {
+                response.headers().set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY);
+                return response;
+              });
         };
     return new Route("GET", path, Route.Form.PAGE, List.of(), guarded);
   }

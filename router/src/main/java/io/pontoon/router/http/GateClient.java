@@ -104,11 +104,10 @@ final class GateClient implements ClientTransport {
         identity.authorization.isEmpty()
             ? CompletableFuture.completedFuture(joined)
             : call(authCommand(joined, identity.authorization));
-    return login.thenRun(
-        () -> {
-          loggedIn = identity;
-          usersAtLogin = users;
-        });
+    return login.thenRun(() -> {
+      loggedIn = identity;
+      usersAtLogin = users;
+    });
   }
 
   /**
@@ -310,15 +309,14 @@ final class GateClient implements ClientTransport {
   }
 
   private void deliver(CompletableFuture<CommandReply> waiting, byte @Nullable [] resp, long max) {
-    front.afterReplies(
-        () -> {
-          if (resp == null) {
-            waiting.completeExceptionally(
-                new ApiException(413, "the values exceed " + max + " bytes; read fewer keys"));
-          } else {
-            waiting.complete(new CommandReply(resp, 0));
-          }
-        });
+    front.afterReplies(() -> {
+      if (resp == null) {
+        waiting.completeExceptionally(
+            new ApiException(413, "the values exceed " + max + " bytes; read fewer keys"));
+      } else {
+        waiting.complete(new CommandReply(resp, 0));
+      }
+    });
   }
 
   @Override

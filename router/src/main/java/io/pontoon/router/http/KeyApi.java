@@ -34,13 +34,12 @@ final class KeyApi {
     byte[] key = request.key();
     return client
         .call(atLevel(request, words("GET", key)))
-        .thenApply(
-            value -> {
-              byte[] bytes = found(value);
-              return request.prefers(ApiRequest.BINARY)
-                  ? Responses.of(HttpResponseStatus.OK, ApiRequest.BINARY, bytes)
-                  : values(request, client, List.of(key), List.of(value));
-            });
+        .thenApply(value -> {
+          byte[] bytes = found(value);
+          return request.prefers(ApiRequest.BINARY)
+              ? Responses.of(HttpResponseStatus.OK, ApiRequest.BINARY, bytes)
+              : values(request, client, List.of(key), List.of(value));
+        });
   }
 
   static CompletableFuture<FullHttpResponse> getBatch(ApiRequest request, GateClient client) {
@@ -97,12 +96,11 @@ final class KeyApi {
         });
     return client
         .call(write(request, set))
-        .thenAccept(
-            reply -> {
-              if (reply.isNil()) {
-                throw condition.failed();
-              }
-            });
+        .thenAccept(reply -> {
+          if (reply.isNil()) {
+            throw condition.failed();
+          }
+        });
   }
 
   /** Completes with whether the key existed. */
@@ -116,14 +114,13 @@ final class KeyApi {
     String command = condition == Precondition.ABSENT ? "EXISTS" : "DEL";
     return client
         .call(write(request, words(command, request.key())))
-        .thenApply(
-            count -> {
-              boolean existed = count.number() > 0;
-              if (condition == (existed ? Precondition.ABSENT : Precondition.EXISTS)) {
-                throw condition.failed();
-              }
-              return existed;
-            });
+        .thenApply(count -> {
+          boolean existed = count.number() > 0;
+          if (condition == (existed ? Precondition.ABSENT : Precondition.EXISTS)) {
+            throw condition.failed();
+          }
+          return existed;
+        });
   }
 
   static CompletableFuture<FullHttpResponse> getOrSetBatch(ApiRequest request, GateClient client) {
@@ -158,13 +155,12 @@ final class KeyApi {
   static CompletableFuture<FullHttpResponse> deleteCounted(ApiRequest request, GateClient client) {
     boolean mustExist = mustExist(request);
     return deleteOne(request, client)
-        .thenApply(
-            existed -> {
-              if (mustExist && !existed) {
-                throw new ApiException(404, "Key not found");
-              }
-              return done(client, 1, List.of());
-            });
+        .thenApply(existed -> {
+          if (mustExist && !existed) {
+            throw new ApiException(404, "Key not found");
+          }
+          return done(client, 1, List.of());
+        });
   }
 
   static CompletableFuture<FullHttpResponse> deleteBatch(ApiRequest request, GateClient client) {
@@ -177,16 +173,15 @@ final class KeyApi {
     // Build the messages first, because the request must not fail once keys have been deleted.
     List<String> messages = keys.stream().map(key -> notFound(request, key)).toList();
     return transaction(request, client, keys.stream().map(key -> words("DEL", key)).toList())
-        .thenApply(
-            deleted -> {
-              List<String> errors = new ArrayList<>();
-              for (int i = 0; i < keys.size(); i++) {
-                if (deleted.get(i).number() == 0) {
-                  errors.add(messages.get(i));
-                }
-              }
-              return done(client, keys.size() - errors.size(), errors);
-            });
+        .thenApply(deleted -> {
+          List<String> errors = new ArrayList<>();
+          for (int i = 0; i < keys.size(); i++) {
+            if (deleted.get(i).number() == 0) {
+              errors.add(messages.get(i));
+            }
+          }
+          return done(client, keys.size() - errors.size(), errors);
+        });
   }
 
   private static boolean mustExist(ApiRequest request) {

@@ -25,11 +25,10 @@ final class UnsentResponses extends ChannelOutboundHandlerAdapter {
       limits.takeAnyway(bytes);
       limits.outputChanged(bytes);
       var _ =
-          promise.addListener(
-              _ -> {
-                limits.giveBack(bytes);
-                limits.outputChanged(-bytes);
-              });
+          promise.addListener(_ -> {
+            limits.giveBack(bytes);
+            limits.outputChanged(-bytes);
+          });
     }
     var _ = context.write(message, promise);
   }

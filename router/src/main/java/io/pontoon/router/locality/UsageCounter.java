@@ -83,10 +83,9 @@ final class UsageCounter {
 
   /** Ends a period; returns the sets that recur or are pinned, busiest first. */
   List<SlotUsage> endPeriod() {
-    blocked.forEach(
-        (fingerprint, waiting) ->
-            used.computeIfAbsent(fingerprint, none -> new Counter(waiting.slots, false)).count +=
-                waiting.count);
+    blocked.forEach((fingerprint, waiting) ->
+        used.computeIfAbsent(fingerprint, none -> new Counter(waiting.slots, false)).count +=
+            waiting.count);
     List<SlotUsage> usages =
         used.values().stream()
             .filter(counter -> counter.count > (counter.pinned || counter.recurs ? 0 : 1))
@@ -100,10 +99,9 @@ final class UsageCounter {
             .filter(each -> each.getValue().count > 1)
             .sorted(Comparator.comparingInt(each -> -each.getValue().count))
             .limit(SETS_MAX / 2)
-            .map(
-                each ->
-                    Map.entry(
-                        each.getKey(), new Counter(each.getValue().slots, each.getValue().pinned)))
+            .map(each ->
+                Map.entry(
+                    each.getKey(), new Counter(each.getValue().slots, each.getValue().pinned)))
             .toList();
     used.clear();
     busiest.forEach(each -> used.put(each.getKey(), each.getValue()));

@@ -123,9 +123,8 @@ final class Channels {
       String pattern = each.getKey();
       if ((long) pattern.length() * message.channel().length() > ChannelKind.MATCH_STEPS_MAX) {
         each.getValue()
-            .forEach(
-                one ->
-                    one.recipient.disconnect("its pattern is too long to be matched with a key"));
+            .forEach(one ->
+                one.recipient.disconnect("its pattern is too long to be matched with a key"));
       } else if (Glob.matches(pattern, message.channel())) {
         push(each.getValue(), ChannelKind.PATTERN, pattern, message, key);
       }

@@ -146,11 +146,8 @@ public final class Subscriptions {
       return Map.of(ChannelKind.SLOT, List.copyOf(names));
     }
     Map<Integer, List<String>> parts = new LinkedHashMap<>();
-    names.forEach(
-        name ->
-            parts
-                .computeIfAbsent(Requests.slotOf(kind, name, true), _ -> new ArrayList<>())
-                .add(name));
+    names.forEach(name ->
+        parts.computeIfAbsent(Requests.slotOf(kind, name, true), _ -> new ArrayList<>()).add(name));
     return parts;
   }
 
@@ -321,14 +318,13 @@ public final class Subscriptions {
   }
 
   private void sendOutdated() {
-    outdated.forEach(
-        (kind, names) -> {
-          Map<Integer, List<String>> parts =
-              names.isEmpty() || inbox.id() == 0 ? Map.of() : bySlot(kind, names);
-          names.clear();
-          parts.forEach(
-              (slot, its) -> chunks(its).forEach(chunk -> send(slot, kind, chunk, 0, error -> {})));
-        });
+    outdated.forEach((kind, names) -> {
+      Map<Integer, List<String>> parts =
+          names.isEmpty() || inbox.id() == 0 ? Map.of() : bySlot(kind, names);
+      names.clear();
+      parts.forEach(
+          (slot, its) -> chunks(its).forEach(chunk -> send(slot, kind, chunk, 0, error -> {})));
+    });
   }
 
   /** Messages are lost: a closed connection is how Redis's clients learn of that. */

@@ -130,12 +130,11 @@ public final class TrackingTable {
   /** A key has changed; {@code writer}: the id of a client of this loop, or 0. */
   void changed(String key, long writer) {
     tellReaders(key, writer);
-    prefixes.forEach(
-        (text, prefix) -> {
-          if (key.startsWith(text)) {
-            prefix.changed.merge(key, writer, (one, other) -> one.equals(other) ? one : 0L);
-          }
-        });
+    prefixes.forEach((text, prefix) -> {
+      if (key.startsWith(text)) {
+        prefix.changed.merge(key, writer, (one, other) -> one.equals(other) ? one : 0L);
+      }
+    });
   }
 
   /** Who is not told of its own write may keep what it wrote, so its key stays tracked. */
@@ -162,11 +161,10 @@ public final class TrackingTable {
   void changedAll(long transaction) {
     if (transaction == 0 || transaction != flushedBy) {
       flushedBy = transaction;
-      trackers.forEach(
-          (tracker, keys) -> {
-            List.copyOf(keys).forEach(key -> forget(tracker, key));
-            tracker.invalidateAll();
-          });
+      trackers.forEach((tracker, keys) -> {
+        List.copyOf(keys).forEach(key -> forget(tracker, key));
+        tracker.invalidateAll();
+      });
     }
   }
 

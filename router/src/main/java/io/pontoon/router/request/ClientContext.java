@@ -340,11 +340,10 @@ public final class ClientContext {
     } else {
       byte[] reply = HeldReplies.keep(from, offset, length);
       replies.parked().add(length);
-      pendingReply.delay.accept(
-          () -> {
-            replies.parked().add(-length);
-            complete(pendingReply, reply, 0, length);
-          });
+      pendingReply.delay.accept(() -> {
+        replies.parked().add(-length);
+        complete(pendingReply, reply, 0, length);
+      });
     }
   }
 

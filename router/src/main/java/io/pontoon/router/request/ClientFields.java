@@ -41,11 +41,10 @@ public final class ClientFields {
     of.addSession();
     of.addTraffic();
     StringJoiner all = new StringJoiner(" ");
-    of.fields.forEach(
-        (name, value) -> {
-          String text = value.toString();
-          all.add(name + "=" + text.substring(0, Math.min(text.length(), valueMax)));
-        });
+    of.fields.forEach((name, value) -> {
+      String text = value.toString();
+      all.add(name + "=" + text.substring(0, Math.min(text.length(), valueMax)));
+    });
     StringBuilder line = new StringBuilder(all.toString());
     client.state().describeReads(line);
     return line.toString();

@@ -52,12 +52,11 @@ public final class ClientPause {
     Map<ClientContext, Runnable> released = new LinkedHashMap<>(held);
     held.clear();
     loop.counters().pausedClients(held.size());
-    released.forEach(
-        (client, release) -> {
-          if (!client.isClosing()) {
-            release.run();
-          }
-        });
+    released.forEach((client, release) -> {
+      if (!client.isClosing()) {
+        release.run();
+      }
+    });
   }
 
   /** Whether this command must wait. */

@@ -220,13 +220,12 @@ public final class Clients {
     AtomicInteger missing = new AtomicInteger(loops.size());
     for (RouterLoop loop : loops) {
       loop.scheduler()
-          .execute(
-              () -> {
-                task.accept(loop);
-                if (missing.decrementAndGet() == 0) {
-                  caller.scheduler().execute(then);
-                }
-              });
+          .execute(() -> {
+            task.accept(loop);
+            if (missing.decrementAndGet() == 0) {
+              caller.scheduler().execute(then);
+            }
+          });
     }
   }
 

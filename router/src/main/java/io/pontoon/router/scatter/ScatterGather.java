@@ -119,16 +119,15 @@ public final class ScatterGather {
    * was executed and another was not.
    */
   public void gather(Consumer<byte[][]> done, Consumer<Failure> failed) {
-    gatherAll(
-        replies -> {
-          if (failure != null) {
-            failed.accept(wrote && !failure.isIndeterminate() ? inPart(failure) : failure);
-          } else if (restart != null && moved) {
-            restart.run();
-          } else {
-            done.accept(replies);
-          }
-        });
+    gatherAll(replies -> {
+      if (failure != null) {
+        failed.accept(wrote && !failure.isIndeterminate() ? inPart(failure) : failure);
+      } else if (restart != null && moved) {
+        restart.run();
+      } else {
+        done.accept(replies);
+      }
+    });
   }
 
   /**

@@ -251,15 +251,12 @@ public final class CatalogCommand {
   }
 
   private void list(byte[] pattern, boolean withCode) {
-    describe(
-        all -> {
-          List<Script> found =
-              all.all().stream()
-                  .filter(library -> matches(pattern, library.libraryName()))
-                  .toList();
-          to.array(found.size());
-          found.forEach(library -> write(library, withCode));
-        });
+    describe(all -> {
+      List<Script> found =
+          all.all().stream().filter(library -> matches(pattern, library.libraryName())).toList();
+      to.array(found.size());
+      found.forEach(library -> write(library, withCode));
+    });
   }
 
   private static boolean matches(byte[] pattern, String name) {

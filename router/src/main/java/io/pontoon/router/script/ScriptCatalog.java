@@ -245,25 +245,24 @@ public final class ScriptCatalog {
 
   private void findCommon(String name, Consumer<Script> then) {
     String sha1 = name.toLowerCase(Locale.ROOT);
-    withScripts(
-        () -> {
-          Script script = cache.get(sha1);
-          if (script != null) {
-            then.accept(script);
-            return;
-          }
-          long flushes = lease.libraries().flushes();
-          ask(
-              home(),
-              table.internal("script_source"),
-              List.of(bytes(sha1)),
-              reply ->
-                  then.accept(
-                      ReplyScan.isNil(reply, 0)
-                          ? null
-                          : compileStored(ReplyScan.content(reply, 0), flushes)),
-              error -> then.accept(null));
-        });
+    withScripts(() -> {
+      Script script = cache.get(sha1);
+      if (script != null) {
+        then.accept(script);
+        return;
+      }
+      long flushes = lease.libraries().flushes();
+      ask(
+          home(),
+          table.internal("script_source"),
+          List.of(bytes(sha1)),
+          reply ->
+              then.accept(
+                  ReplyScan.isNil(reply, 0)
+                      ? null
+                      : compileStored(ReplyScan.content(reply, 0), flushes)),
+          error -> then.accept(null));
+    });
   }
 
   /**
@@ -294,32 +293,31 @@ public final class ScriptCatalog {
       privateScripts.add(owner, source, isLoad, then, failed);
       return;
     }
-    withScripts(
-        () -> {
-          Script known = cache.get(Script.sha1(source));
-          Script script;
-          try {
-            script = known != null ? known : cache.add(Script.compile(source));
-          } catch (ScriptException wrong) {
-            failed.accept(wrong.getMessage());
-            return;
-          }
-          if (!isLoad && known != null) {
-            then.accept(script);
-            return;
-          }
-          boolean awaits = isLoad || hasLeader(home());
-          Runnable stored = awaits ? () -> then.accept(script) : () -> {};
-          ask(
-              home(),
-              table.internal("store_script"),
-              List.of(source, bytes(isLoad ? "1" : "0")),
-              reply -> stored.run(),
-              isLoad ? failed : error -> stored.run());
-          if (!awaits) {
-            then.accept(script);
-          }
-        });
+    withScripts(() -> {
+      Script known = cache.get(Script.sha1(source));
+      Script script;
+      try {
+        script = known != null ? known : cache.add(Script.compile(source));
+      } catch (ScriptException wrong) {
+        failed.accept(wrong.getMessage());
+        return;
+      }
+      if (!isLoad && known != null) {
+        then.accept(script);
+        return;
+      }
+      boolean awaits = isLoad || hasLeader(home());
+      Runnable stored = awaits ? () -> then.accept(script) : () -> {};
+      ask(
+          home(),
+          table.internal("store_script"),
+          List.of(source, bytes(isLoad ? "1" : "0")),
+          reply -> stored.run(),
+          isLoad ? failed : error -> stored.run());
+      if (!awaits) {
+        then.accept(script);
+      }
+    });
   }
 
   /** How many scripts this loop has compiled. Any thread. */

@@ -72,18 +72,17 @@ final class AggregateCommand {
   /** {@code then} takes the reply, unless the command opens a cursor. */
   void start(Consumer<RespWriter> then) {
     call.timeout(request.query().timeoutMillis());
-    query.gather(
-        (parts, warnings) -> {
-          MemoryAccount memory = account(call);
-          RouterAggregation aggregation = new RouterAggregation(request, parts, memory);
-          AggregateCommand.<ResultRows>inSlices(
-              call,
-              aggregation::step,
-              rows -> {
-                rows.warn(call.withTimeoutWarning(warnings));
-                reply(rows, memory, then);
-              });
-        });
+    query.gather((parts, warnings) -> {
+      MemoryAccount memory = account(call);
+      RouterAggregation aggregation = new RouterAggregation(request, parts, memory);
+      AggregateCommand.<ResultRows>inSlices(
+          call,
+          aggregation::step,
+          rows -> {
+            rows.warn(call.withTimeoutWarning(warnings));
+            reply(rows, memory, then);
+          });
+    });
   }
 
   private void reply(ResultRows rows, MemoryAccount memory, Consumer<RespWriter> then) {

@@ -115,37 +115,35 @@ public final class ConfigCommand {
     } else {
       out.array(found.size());
     }
-    found.forEach(
-        (name, setting) -> {
-          if (!out.resp3()) {
-            out.array(describes ? 5 : 2);
-          }
-          out.simple(name);
-          if (describes) {
-            if (out.resp3()) {
-              out.map(2);
-            }
-            List.of("Description", setting.description(), "Value").forEach(out::simple);
-          }
-          out.bulk(call.context().setting(setting, call.catalog()));
-        });
+    found.forEach((name, setting) -> {
+      if (!out.resp3()) {
+        out.array(describes ? 5 : 2);
+      }
+      out.simple(name);
+      if (describes) {
+        if (out.resp3()) {
+          out.map(2);
+        }
+        List.of("Description", setting.description(), "Value").forEach(out::simple);
+      }
+      out.bulk(call.context().setting(setting, call.catalog()));
+    });
     call.reply(out);
   }
 
   static void set(SearchCall call, Map<SearchSetting, String> values) {
-    call.change(
-        before -> {
-          SearchCatalog catalog = before;
-          for (Map.Entry<SearchSetting, String> each : values.entrySet()) {
-            SearchSetting setting = each.getKey();
-            if (!call.context().setting(setting, before).equals(each.getValue())) {
-              if (setting != SearchSetting.DEFAULT_DIALECT && setting != SearchSetting.TIMEOUT) {
-                call.context().requireFeatures(setting.name());
-              }
-              catalog = catalog.withSetting(setting.name(), each.getValue());
-            }
+    call.change(before -> {
+      SearchCatalog catalog = before;
+      for (Map.Entry<SearchSetting, String> each : values.entrySet()) {
+        SearchSetting setting = each.getKey();
+        if (!call.context().setting(setting, before).equals(each.getValue())) {
+          if (setting != SearchSetting.DEFAULT_DIALECT && setting != SearchSetting.TIMEOUT) {
+            call.context().requireFeatures(setting.name());
           }
-          return catalog;
-        });
+          catalog = catalog.withSetting(setting.name(), each.getValue());
+        }
+      }
+      return catalog;
+    });
   }
 }

@@ -46,12 +46,11 @@ final class CursorCommand {
     // Remove the cursor if the first reply fails or its transaction aborts. The client then never
     // learns the cursor's ID, and could not delete it.
     call.port().afterAbort(() -> cursors.remove(id, cursor));
-    call.atEnd(
-        () -> {
-          if (cursor.position().row() == 0) {
-            cursors.remove(id, cursor);
-          }
-        });
+    call.atEnd(() -> {
+      if (cursor.position().row() == 0) {
+        cursors.remove(id, cursor);
+      }
+    });
     new CursorCommand(call, id, cursor).read();
   }
 

@@ -145,12 +145,11 @@ public final class Cursors {
 
   /** Frees the cursors of a dropped index, which no command could delete any more. */
   void removeAll(String qualifiedIndex) {
-    byId.forEach(
-        (id, cursor) -> {
-          if (cursor.owner.index().equals(qualifiedIndex)) {
-            remove(id, cursor);
-          }
-        });
+    byId.forEach((id, cursor) -> {
+      if (cursor.owner.index().equals(qualifiedIndex)) {
+        remove(id, cursor);
+      }
+    });
   }
 
   int count(long indexId) {

@@ -32,11 +32,10 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
     routes
         .map()
         .moves()
-        .forEach(
-            move -> {
-              moving.set(move.from());
-              moving.set(move.to());
-            });
+        .forEach(move -> {
+          moving.set(move.from());
+          moving.set(move.to());
+        });
     return of(all, routes).stream()
         .map(each -> new GroupSlots(each.group, each.slots, each.count, !moving.get(each.group)))
         .toList();
@@ -47,10 +46,8 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
     wanted.stream()
         .forEach(slot -> sets.computeIfAbsent(routes.groupOf(slot), _ -> new BitSet()).set(slot));
     return sets.entrySet().stream()
-        .map(
-            each ->
-                new GroupSlots(
-                    each.getKey(), each.getValue(), each.getValue().cardinality(), false))
+        .map(each ->
+            new GroupSlots(each.getKey(), each.getValue(), each.getValue().cardinality(), false))
         .toList();
   }
 

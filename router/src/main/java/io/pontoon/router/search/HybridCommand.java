@@ -73,12 +73,11 @@ final class HybridCommand {
     PreparedQuery query =
         new PreparedQuery(call, index, QueryKind.AGGREGATE, words, parsed.query());
     subqueries.put(clause, query);
-    query.gather(
-        (parts, its) -> {
-          warnings.addAll(0, its.stream().map(each -> each + " (" + clause + ")").toList());
-          parts.forEach(part -> memory.add(part.length));
-          then.accept(new Ranking(parsed, List.copyOf(parts)));
-        });
+    query.gather((parts, its) -> {
+      warnings.addAll(0, its.stream().map(each -> each + " (" + clause + ")").toList());
+      parts.forEach(part -> memory.add(part.length));
+      then.accept(new Ranking(parsed, List.copyOf(parts)));
+    });
   }
 
   private void finish(Ranking text, Ranking vector) {

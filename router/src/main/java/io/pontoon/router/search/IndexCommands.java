@@ -53,15 +53,13 @@ final class IndexCommands {
         call,
         new KnownIndex(entry, definition),
         () ->
-            call.change(
-                catalog -> {
-                  refuseTaken(call, catalog, entry.name());
-                  long expiry =
-                      TemporaryIndexes.expiry(definition, call.context().clusterTime.now());
-                  return definition.idleSeconds() == 0
-                      ? catalog.with(entry)
-                      : catalog.with(entry).withExpiry(entry, expiry);
-                }));
+            call.change(catalog -> {
+              refuseTaken(call, catalog, entry.name());
+              long expiry = TemporaryIndexes.expiry(definition, call.context().clusterTime.now());
+              return definition.idleSeconds() == 0
+                  ? catalog.with(entry)
+                  : catalog.with(entry).withExpiry(entry, expiry);
+            }));
   }
 
   private static void refuseTaken(SearchCall call, SearchCatalog catalog, String name) {
@@ -169,14 +167,13 @@ final class IndexCommands {
   }
 
   static void deleteAlias(SearchCall call) {
-    call.change(
-        catalog -> {
-          SearchCatalog next = withoutAlias(call, catalog);
-          if (next.hasSameContent(catalog)) {
-            throw new SearchException(NO_ALIAS);
-          }
-          return next;
-        });
+    call.change(catalog -> {
+      SearchCatalog next = withoutAlias(call, catalog);
+      if (next.hasSameContent(catalog)) {
+        throw new SearchException(NO_ALIAS);
+      }
+      return next;
+    });
   }
 
   private static SearchCatalog withAlias(SearchCall call, SearchCatalog catalog) {

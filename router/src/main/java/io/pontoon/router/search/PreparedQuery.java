@@ -67,20 +67,19 @@ record PreparedQuery(
 
   /** Runs an aggregation in the groups, and passes on their partial results and the warnings. */
   void gather(BiConsumer<List<byte[]>, List<String>> then) {
-    withStatistics(
-        statistics ->
-            withTopScore(
-                statistics,
-                complete ->
-                    call.scatter(
-                        index,
-                        kind,
-                        complete,
-                        statistics.encode(),
-                        parts -> {
-                          countUse();
-                          then.accept(parts, statistics.warnings(query));
-                        })));
+    withStatistics(statistics ->
+        withTopScore(
+            statistics,
+            complete ->
+                call.scatter(
+                    index,
+                    kind,
+                    complete,
+                    statistics.encode(),
+                    parts -> {
+                      countUse();
+                      then.accept(parts, statistics.warnings(query));
+                    })));
   }
 
   void survey(Survey survey, TextStatistics statistics, Consumer<List<byte[]>> then) {

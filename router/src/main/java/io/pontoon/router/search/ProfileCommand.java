@@ -72,23 +72,22 @@ final class ProfileCommand {
     Map<String, Object> shard = new LinkedHashMap<>(head);
     List<String> late = call.withTimeoutWarning(List.of());
     call.timeout(0); // TIMEOUT limits only the query, not the counting
-    query.withStatistics(
-        statistics -> {
-          List<String> warnings = new ArrayList<>(late);
-          warnings.addAll(statistics.warnings(query.query()));
-          shard.put("Warning", warnings.isEmpty() ? List.of("None") : warnings);
-          query.survey(
-              Survey.COUNTS,
-              statistics,
-              answers -> {
-                ClauseProfile clauses = new ClauseProfile(query.query(), statistics, answers);
-                shard.put("Iterators profile", clauses.describe());
-                shard.put(
-                    "Result processors profile",
-                    List.of(pairs("Type", "Index", "Results processed", clauses.matches())));
-                then.accept(shard);
-              });
-        });
+    query.withStatistics(statistics -> {
+      List<String> warnings = new ArrayList<>(late);
+      warnings.addAll(statistics.warnings(query.query()));
+      shard.put("Warning", warnings.isEmpty() ? List.of("None") : warnings);
+      query.survey(
+          Survey.COUNTS,
+          statistics,
+          answers -> {
+            ClauseProfile clauses = new ClauseProfile(query.query(), statistics, answers);
+            shard.put("Iterators profile", clauses.describe());
+            shard.put(
+                "Result processors profile",
+                List.of(pairs("Type", "Index", "Results processed", clauses.matches())));
+            then.accept(shard);
+          });
+    });
   }
 
   private void reply(PreparedQuery query, RespWriter result) {

@@ -44,10 +44,9 @@ final class QueryCommands {
         };
     Consumer<SearchRequest> run = complete -> run(call, index, complete, call.writer(), answer);
     if (request.query().needsTopScore()) {
-      query.withStatistics(
-          statistics ->
-              query.withTopScore(
-                  statistics, all -> run.accept(SearchRequest.parse(all, index.definition(), 1))));
+      query.withStatistics(statistics ->
+          query.withTopScore(
+              statistics, all -> run.accept(SearchRequest.parse(all, index.definition(), 1))));
     } else {
       run.accept(request);
     }

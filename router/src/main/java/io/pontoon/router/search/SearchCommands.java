@@ -102,15 +102,14 @@ public final class SearchCommands {
 
   /** Passes on the options of search as CONFIG GET gives them; none if they cannot be read soon. */
   public void options(List<SearchSetting> wanted, boolean resp3, Consumer<byte[]> then) {
-    context.catalog.readSoon(
-        catalog ->
-            then.accept(
-                ConfigCommand.values(
-                        context,
-                        catalog.isEmpty() ? List.of() : wanted,
-                        catalog.orElse(SearchCatalog.EMPTY),
-                        resp3)
-                    .toBytes()));
+    context.catalog.readSoon(catalog ->
+        then.accept(
+            ConfigCommand.values(
+                    context,
+                    catalog.isEmpty() ? List.of() : wanted,
+                    catalog.orElse(SearchCatalog.EMPTY),
+                    resp3)
+                .toBytes()));
   }
 
   /** Sets options to normalized values, without a client. */
@@ -119,12 +118,11 @@ public final class SearchCommands {
   }
 
   public void describeIndexes(Consumer<Map<String, Object>> then) {
-    context.catalog.readSoon(
-        catalog ->
-            then.accept(
-                catalog.isEmpty()
-                    ? Map.of()
-                    : Map.of("search_number_of_indexes", catalog.get().indexes().size())));
+    context.catalog.readSoon(catalog ->
+        then.accept(
+            catalog.isEmpty()
+                ? Map.of()
+                : Map.of("search_number_of_indexes", catalog.get().indexes().size())));
   }
 
   /** Called every 100 ms. */

@@ -35,16 +35,14 @@ final class SynonymCommands {
   static void update(SearchCall call) {
     List<String> words = call.words();
     int first = words.get(2).equalsIgnoreCase("SKIPINITIALSCAN") ? 3 : 2;
-    call.change(
-        catalog -> {
-          KnownIndex index = index(call, catalog);
-          WordList list = catalog.synonyms(index.entry());
-          List<String> terms = words.subList(first, words.size());
-          SortedSet<String> added =
-              new Synonyms(list.words())
-                  .additions(words.get(1), terms, index.definition().language());
-          return catalog.withWords(list, added, true);
-        });
+    call.change(catalog -> {
+      KnownIndex index = index(call, catalog);
+      WordList list = catalog.synonyms(index.entry());
+      List<String> terms = words.subList(first, words.size());
+      SortedSet<String> added =
+          new Synonyms(list.words()).additions(words.get(1), terms, index.definition().language());
+      return catalog.withWords(list, added, true);
+    });
   }
 
   private static KnownIndex index(SearchCall call, SearchCatalog catalog) {
@@ -67,12 +65,11 @@ final class SynonymCommands {
         () -> {
           RespWriter out = call.writer();
           out.map(groups.size());
-          groups.forEach(
-              (term, ids) -> {
-                out.bulk(term);
-                out.array(ids.size());
-                ids.forEach(out::bulk);
-              });
+          groups.forEach((term, ids) -> {
+            out.bulk(term);
+            out.array(ids.size());
+            ids.forEach(out::bulk);
+          });
           call.reply(out);
         });
   }
@@ -93,17 +90,15 @@ final class SynonymCommands {
     Synonyms synonyms = new Synonyms(stored);
     List<String> pairs =
         query.root().subtree().stream()
-            .map(
-                clause ->
-                    clause.operator() instanceof Operator.Term term
-                            && term.origin() == Operator.Origin.WORD
-                        ? term.text()
-                        : "")
+            .map(clause ->
+                clause.operator() instanceof Operator.Term term
+                        && term.origin() == Operator.Origin.WORD
+                    ? term.text()
+                    : "")
             .filter(word -> !word.isEmpty())
             .distinct()
-            .flatMap(
-                word ->
-                    synonyms.of(word, query.language()).flatMap(other -> Stream.of(word, other)))
+            .flatMap(word ->
+                synonyms.of(word, query.language()).flatMap(other -> Stream.of(word, other)))
             .limit(2L * EXPANSIONS_MAX + 2)
             .toList();
     if (pairs.size() > 2 * EXPANSIONS_MAX) {

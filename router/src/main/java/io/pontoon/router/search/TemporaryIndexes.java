@@ -139,11 +139,10 @@ final class TemporaryIndexes {
     }
     Runnable change =
         () ->
-            call.change(
-                catalog ->
-                    keys.size() < KEYS_OF_BATCH
-                        ? catalog.without(index)
-                        : catalog.withExpiry(index, DOOMED));
+            call.change(catalog ->
+                keys.size() < KEYS_OF_BATCH
+                    ? catalog.without(index)
+                    : catalog.withExpiry(index, DOOMED));
     if (keys.isEmpty()) {
       change.run();
     } else {

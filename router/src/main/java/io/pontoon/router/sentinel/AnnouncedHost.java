@@ -41,14 +41,12 @@ record AnnouncedHost(String name, boolean isLocal) {
       return Optional.of(new AnnouncedHost(setting, false));
     }
     Optional<InetAddress> own = bound.isAnyLocalAddress() ? towards(nodes) : Optional.of(bound);
-    return own.map(
-        address -> {
-          String text = NetUtil.toAddressString(address);
-          return setting.isEmpty()
-              ? new AnnouncedHost(text, bound.isAnyLocalAddress() && address.isLoopbackAddress())
-              : new AnnouncedHost(
-                  setting.replace(OWN_ADDRESS, text.replaceAll("[.:]", "-")), false);
-        });
+    return own.map(address -> {
+      String text = NetUtil.toAddressString(address);
+      return setting.isEmpty()
+          ? new AnnouncedHost(text, bound.isAnyLocalAddress() && address.isLoopbackAddress())
+          : new AnnouncedHost(setting.replace(OWN_ADDRESS, text.replaceAll("[.:]", "-")), false);
+    });
   }
 
   /** The local address of connections to the nodes; loopback only if all are on this machine. */

@@ -27,10 +27,9 @@ public final class IncreasingTime {
   public long next() {
     // Read the clock only after reading the previous value. Otherwise a thread that stalls between
     // the two could wrongly conclude that the clock was set back.
-    return last.updateAndGet(
-        before -> {
-          long now = clock.wallMicros();
-          return before - now > SET_BACK_MICROS ? now : Math.max(now, before + 1);
-        });
+    return last.updateAndGet(before -> {
+      long now = clock.wallMicros();
+      return before - now > SET_BACK_MICROS ? now : Math.max(now, before + 1);
+    });
   }
 }

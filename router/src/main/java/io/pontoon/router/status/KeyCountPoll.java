@@ -34,13 +34,12 @@ public final class KeyCountPoll {
     dueAt = now + TimeUnit.MILLISECONDS.toNanos(millis);
     cluster
         .admin()
-        .askTotals(
-            status -> {
-              status.nodes().forEach(statistics.history::latest);
-              long[] keys = status.keys();
-              if (keys != null) {
-                statistics.lastKeyCount.record(keys, now);
-              }
-            });
+        .askTotals(status -> {
+          status.nodes().forEach(statistics.history::latest);
+          long[] keys = status.keys();
+          if (keys != null) {
+            statistics.lastKeyCount.record(keys, now);
+          }
+        });
   }
 }

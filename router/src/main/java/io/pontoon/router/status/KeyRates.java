@@ -49,11 +49,10 @@ public final class KeyRates {
   /** Begins a new window if that is due, and returns the start of the current one. */
   public long advance(long now) {
     Windows next =
-        windows.updateAndGet(
-            old ->
-                now - old.current.since < WINDOW_NANOS
-                    ? old
-                    : new Windows(old.current, new Window(now)));
+        windows.updateAndGet(old ->
+            now - old.current.since < WINDOW_NANOS
+                ? old
+                : new Windows(old.current, new Window(now)));
     return next.current.since;
   }
 
@@ -85,12 +84,11 @@ public final class KeyRates {
         .flatMap(window -> window.commands.heaviestFirst().stream().limit(2L * count))
         .map(each -> each.getKey())
         .distinct()
-        .map(
-            key ->
-                new Rate(
-                    key.array(),
-                    both.perSecond(previous.commands.of(key) + current.commands.of(key), now),
-                    both.perSecond(previous.writes.of(key) + current.writes.of(key), now)))
+        .map(key ->
+            new Rate(
+                key.array(),
+                both.perSecond(previous.commands.of(key) + current.commands.of(key), now),
+                both.perSecond(previous.writes.of(key) + current.writes.of(key), now)))
         .filter(rate -> rate.commands > 0)
         .sorted(Comparator.comparingLong(Rate::commands).reversed())
         .limit(count)

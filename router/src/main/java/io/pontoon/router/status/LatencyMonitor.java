@@ -74,11 +74,10 @@ public final class LatencyMonitor {
   /** {@code LATENCY LATEST}. */
   public void latest(RespWriter to) {
     List<Object> all = new ArrayList<>();
-    events.forEach(
-        (event, series) -> {
-          Spike last = series.spikes.getLast();
-          all.add(List.of(event, last.second, last.millis, series.highest));
-        });
+    events.forEach((event, series) -> {
+      Spike last = series.spikes.getLast();
+      all.add(List.of(event, last.second, last.millis, series.highest));
+    });
     ReplyValue.write(to, all);
   }
 
@@ -106,11 +105,10 @@ public final class LatencyMonitor {
           + " latency-monitor-threshold <milliseconds>.\n";
     }
     StringBuilder text = new StringBuilder();
-    events.forEach(
-        (event, series) ->
-            text.append(event + ": " + series.spikes.size() + " latency spikes, ")
-                .append(Math.round(series.summary().getAverage()) + " ms on average, ")
-                .append(series.highest + " ms at worst.\n"));
+    events.forEach((event, series) ->
+        text.append(event + ": " + series.spikes.size() + " latency spikes, ")
+            .append(Math.round(series.summary().getAverage()) + " ms on average, ")
+            .append(series.highest + " ms at worst.\n"));
     return text + "These are times of execution; SLOWLOG GET names the commands.\n";
   }
 }

@@ -60,9 +60,8 @@ public record ReplicationSummary(
   private static boolean getsSnapshot(GroupView group, int node) {
     return group.leader() != null
         && group.leader().status().followers().stream()
-            .anyMatch(
-                follower ->
-                    follower.node() == node && follower.state().equalsIgnoreCase("snapshot"));
+            .anyMatch(follower ->
+                follower.node() == node && follower.state().equalsIgnoreCase("snapshot"));
   }
 
   private static ReplicationSummary ofTotals(ClusterStatus cluster) {

@@ -27,11 +27,10 @@ public final class ReplyValue {
       case Number number -> to.integer(number.longValue());
       case Map<?, ?> map -> {
         to.map(map.size());
-        map.forEach(
-            (name, each) -> {
-              write(to, name);
-              write(to, each);
-            });
+        map.forEach((name, each) -> {
+          write(to, name);
+          write(to, each);
+        });
       }
       case Collection<?> list -> {
         to.array(list.size());

@@ -224,11 +224,10 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
    * @param watches the failed ones, if the part has several
    */
   protected void changed(int group, List<Long> watches) {
-    giveUp(
-        () -> {
-          first.conditionFailed();
-          batch.release();
-        });
+    giveUp(() -> {
+      first.conditionFailed();
+      batch.release();
+    });
   }
 
   @Override

@@ -359,17 +359,14 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
       return;
     }
     Set<Long> failed = Set.copyOf(watches.isEmpty() ? parts.part(group).watches : watches);
-    giveUp(
-        () -> {
-          batch
-              .remove(each -> failed.contains(each.watch()))
-              .forEach(each -> each.conditionFailed());
-          if (++history.failedWatches > FAILED_WATCHES_MAX) {
-            batch.release();
-          }
-          batch.refundAttempt(); // Each such attempt removes a member.
-          batch.retry(0, CommandBatch.TIMED_OUT);
-        });
+    giveUp(() -> {
+      batch.remove(each -> failed.contains(each.watch())).forEach(each -> each.conditionFailed());
+      if (++history.failedWatches > FAILED_WATCHES_MAX) {
+        batch.release();
+      }
+      batch.refundAttempt(); // Each such attempt removes a member.
+      batch.retry(0, CommandBatch.TIMED_OUT);
+    });
   }
 
   @Override

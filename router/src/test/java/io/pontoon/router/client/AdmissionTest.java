@@ -120,15 +120,14 @@ class AdmissionTest {
   @ValueSource(strings = {"a", "a b c d e f"})
   void aWaitForKeysEndsAtTheTimeLimit(String keys) throws StartupException {
     FrontClient client = clientWith("limit.user.time", "2s");
-    world.internal(
-        (group, name, args) ->
-            switch (name) {
-              case "block" -> new Signal.Blocked(0, null, NIL).reply();
-              case "unblock" -> new Signal.Cancelled().reply();
-              case "await" -> NIL;
-              case "late" -> "*0\r\n".getBytes(StandardCharsets.US_ASCII);
-              default -> "*1\r\n+OK\r\n".getBytes(StandardCharsets.US_ASCII);
-            });
+    world.internal((group, name, args) ->
+        switch (name) {
+          case "block" -> new Signal.Blocked(0, null, NIL).reply();
+          case "unblock" -> new Signal.Cancelled().reply();
+          case "await" -> NIL;
+          case "late" -> "*0\r\n".getBytes(StandardCharsets.US_ASCII);
+          default -> "*1\r\n+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+        });
     client.send("BLPOP " + keys + " 0\r\nPING\r\n");
     world.passMillis(1_900);
     assertEquals("", client.replies());

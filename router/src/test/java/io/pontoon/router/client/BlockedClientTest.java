@@ -130,17 +130,15 @@ class BlockedClientTest {
   private List<String> fillLists() {
     List<String> putBack = new ArrayList<>();
     CompoundCommand compound = new CompoundCommand(CommandTable.standard());
-    world.internal(
-        (group, name, args) -> {
-          if (name.equals("block")) {
-            return bytes("*2\r\n$1\r\na\r\n$3\r\njob\r\n");
-          }
-          int first = compound.firstCommand(args);
-          Args push = CompoundCommand.held(args, first);
-          putBack.add(
-              compound.command(args, first).name() + " " + push.text(0) + " " + push.text(1));
-          return bytes("*1\r\n:1\r\n");
-        });
+    world.internal((group, name, args) -> {
+      if (name.equals("block")) {
+        return bytes("*2\r\n$1\r\na\r\n$3\r\njob\r\n");
+      }
+      int first = compound.firstCommand(args);
+      Args push = CompoundCommand.held(args, first);
+      putBack.add(compound.command(args, first).name() + " " + push.text(0) + " " + push.text(1));
+      return bytes("*1\r\n:1\r\n");
+    });
     return putBack;
   }
 
@@ -174,12 +172,11 @@ class BlockedClientTest {
     client.send("BRPOP a 0\r\n");
 
     // The loop runs the tick of the PING, flushSoon, the kill, the group's reply and the next tick.
-    world.execute(
-        () -> {
-          world.execute(client.connection()::flushSoon);
-          admin.write("CLIENT KILL ID " + id + "\r\n");
-          world.execute(() -> world.answering(true));
-        });
+    world.execute(() -> {
+      world.execute(client.connection()::flushSoon);
+      admin.write("CLIENT KILL ID " + id + "\r\n");
+      world.execute(() -> world.answering(true));
+    });
     other.write("PING\r\n");
 
     assertEquals(":1|", admin.replies());
@@ -192,14 +189,13 @@ class BlockedClientTest {
   void anElementCountsAsHeapUntilItIsPutBack() {
     int length = 100_000;
     List<Long> counted = new ArrayList<>();
-    world.internal(
-        (_, name, _) -> {
-          if (name.equals("block")) {
-            return bytes("*2\r\n$1\r\na\r\n$" + length + "\r\n" + "v".repeat(length) + "\r\n");
-          }
-          counted.add(world.loop().clusterClient().large().countedBytes());
-          return bytes("*1\r\n:1\r\n");
-        });
+    world.internal((_, name, _) -> {
+      if (name.equals("block")) {
+        return bytes("*2\r\n$1\r\na\r\n$" + length + "\r\n" + "v".repeat(length) + "\r\n");
+      }
+      counted.add(world.loop().clusterClient().large().countedBytes());
+      return bytes("*1\r\n:1\r\n");
+    });
     String id = client.send("CLIENT ID\r\n").replies().replaceAll("\\D", "");
     FrontClient admin = world.client();
     world.answering(false);
@@ -248,11 +244,10 @@ class BlockedClientTest {
   void aCommandWhoseClientGaveUpBeforeItStartedIsNotSent(
       String command, int millisToClose, int millisToReply) {
     List<String> sent = new ArrayList<>();
-    world.internal(
-        (group, name, args) -> {
-          sent.add(name);
-          return answer(group, name, args);
-        });
+    world.internal((group, name, args) -> {
+      sent.add(name);
+      return answer(group, name, args);
+    });
     world.answering(false);
     client.send("MSET a 1 b 2 c 3 d 4 e 5 f 6\r\n" + command + "\r\n");
     world.passMillis(millisToClose);
@@ -269,17 +264,16 @@ class BlockedClientTest {
     client.send("BLPOP a 3600\r\n");
     List<Long> released = new ArrayList<>();
     byte[] marker = new Signal.Blocked(0, null, NIL).reply();
-    world.internal(
-        (group, name, args) -> {
-          if (name.equals("unblock")) {
-            released.add(ByteBuffer.wrap(args.bytes(0)).getLong());
-            return new Signal.Cancelled().reply();
-          }
-          RespWriter late = new RespWriter(64);
-          late.array(1);
-          late.bulk(ByteBuffer.allocate(8 + marker.length).putLong(-5).put(marker).array());
-          return late.toBytes();
-        });
+    world.internal((group, name, args) -> {
+      if (name.equals("unblock")) {
+        released.add(ByteBuffer.wrap(args.bytes(0)).getLong());
+        return new Signal.Cancelled().reply();
+      }
+      RespWriter late = new RespWriter(64);
+      late.array(1);
+      late.bulk(ByteBuffer.allocate(8 + marker.length).putLong(-5).put(marker).array());
+      return late.toBytes();
+    });
     world.pass(1);
     assertEquals(List.of(-5L), released);
   }
@@ -321,18 +315,15 @@ class BlockedClientTest {
   @Test
   void aMoveWaitsOnWhenAGroupOfClusterVersionFiveAnswersNil() {
     client.send("BRPOPLPUSH {a}s {a}d 3600\r\n");
-    world.internal(
-        (group, name, args) -> {
-          if (!name.equals("late") || waiting > 1) {
-            return name.equals("unblock")
-                ? new Signal.Cancelled().reply()
-                : answer(group, name, args);
-          }
-          RespWriter late = new RespWriter(64);
-          late.array(1);
-          late.bulk(ByteBuffer.allocate(13).put(args.bytes(1)).put(bytes("$-1\r\n")).array());
-          return late.toBytes();
-        });
+    world.internal((group, name, args) -> {
+      if (!name.equals("late") || waiting > 1) {
+        return name.equals("unblock") ? new Signal.Cancelled().reply() : answer(group, name, args);
+      }
+      RespWriter late = new RespWriter(64);
+      late.array(1);
+      late.bulk(ByteBuffer.allocate(13).put(args.bytes(1)).put(bytes("$-1\r\n")).array());
+      return late.toBytes();
+    });
     world.pass(1);
     assertEquals("", client.replies());
     assertEquals(2, waiting, "it was sent again");
@@ -344,16 +335,15 @@ class BlockedClientTest {
     world.internal((_, _, _) -> null);
     world.pass(10);
 
-    world.internal(
-        (group, name, args) -> {
-          if (!name.equals("late")) {
-            return answer(group, name, args);
-          }
-          RespWriter late = new RespWriter(64);
-          late.array(1);
-          late.bulk(ByteBuffer.allocate(15).put(args.bytes(1)).put(bytes("$1\r\nx\r\n")).array());
-          return late.toBytes();
-        });
+    world.internal((group, name, args) -> {
+      if (!name.equals("late")) {
+        return answer(group, name, args);
+      }
+      RespWriter late = new RespWriter(64);
+      late.array(1);
+      late.bulk(ByteBuffer.allocate(15).put(args.bytes(1)).put(bytes("$1\r\nx\r\n")).array());
+      return late.toBytes();
+    });
     world.pass(10);
 
     assertEquals("$1|x|", client.replies());
@@ -376,13 +366,12 @@ class BlockedClientTest {
   @ValueSource(booleans = {true, false})
   void aTimeoutGivesNoNilBeforeEveryGroupHasFoundItsKeysEmpty(boolean recovers) {
     int[] silent = {world.loop().clusterClient().table().groupOf(bytes("a"))};
-    world.internal(
-        (group, name, args) -> {
-          if (!name.equals("block")) {
-            return answer(group, name, args);
-          }
-          return group == silent[0] ? null : new Signal.Blocked(200, null, NIL).reply();
-        });
+    world.internal((group, name, args) -> {
+      if (!name.equals("block")) {
+        return answer(group, name, args);
+      }
+      return group == silent[0] ? null : new Signal.Blocked(200, null, NIL).reply();
+    });
     client.send("BLPOP a b c d e f 0.2\r\n");
     world.passMillis(500);
     assertEquals("", client.replies());
@@ -399,13 +388,12 @@ class BlockedClientTest {
   void aTimeoutDuringAnAttemptToPopAlsoWaitsForEveryGroup(boolean attemptEnds) {
     int first = world.loop().clusterClient().table().groupOf(bytes("a"));
     byte[][] turn = {bytes("$1\r\na\r\n")};
-    world.internal(
-        (group, name, args) -> {
-          if (!name.equals("block")) {
-            return answer(group, name, args);
-          }
-          return group == first ? turn[0] : new Signal.Blocked(200, null, NIL).reply();
-        });
+    world.internal((group, name, args) -> {
+      if (!name.equals("block")) {
+        return answer(group, name, args);
+      }
+      return group == first ? turn[0] : new Signal.Blocked(200, null, NIL).reply();
+    });
     world.answering(false);
     client.send("BLPOP a b c d e f 0.2\r\n");
     world.answerOnce();

@@ -59,13 +59,12 @@ class PipelinedClientTest {
    * router's deadline, and returns both replies.
    */
   private String repliesBehindLate(String error) {
-    world.internal(
-        (group, name, args) -> {
-          world.creep(2 * world.loop().clusterClient().deadline());
-          world.monotonicNanos();
-          world.creep(0);
-          return line(error);
-        });
+    world.internal((group, name, args) -> {
+      world.creep(2 * world.loop().clusterClient().deadline());
+      world.monotonicNanos();
+      world.creep(0);
+      return line(error);
+    });
     world.answering(false);
     client.send("PUBLISH news 1\r\n").send("INCR n\r\n");
     world.answering(true);

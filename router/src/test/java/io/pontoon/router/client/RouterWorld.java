@@ -308,16 +308,15 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
   @Override
   public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
     router = handler;
-    execute(
-        () -> {
-          handler.onUp(NODE);
-          LeaderInfo.Groups leaders =
-              new LeaderInfo.Groups(
-                  IntStream.rangeClosed(1, groups)
-                      .mapToObj(group -> new LeaderInfo(group, 1, 1))
-                      .toList());
-          say(Frame.LEADER_INFO, Unpooled.wrappedBuffer(MessageCodec.encode(leaders)));
-        });
+    execute(() -> {
+      handler.onUp(NODE);
+      LeaderInfo.Groups leaders =
+          new LeaderInfo.Groups(
+              IntStream.rangeClosed(1, groups)
+                  .mapToObj(group -> new LeaderInfo(group, 1, 1))
+                  .toList());
+      say(Frame.LEADER_INFO, Unpooled.wrappedBuffer(MessageCodec.encode(leaders)));
+    });
     return new Link();
   }
 

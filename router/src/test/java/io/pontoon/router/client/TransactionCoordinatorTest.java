@@ -198,13 +198,12 @@ class TransactionCoordinatorTest {
   void aPartThatIsSentLateNamesAnIndexFromBeforeItsAttempt() {
     client.send(MSET);
     List<Long> known = new ArrayList<>();
-    world.internal(
-        (group, name, args) -> {
-          if (name.equals("prepare") && group == 3) {
-            known.add(PartHeader.read(args).known());
-          }
-          return answer(group, name, args);
-        });
+    world.internal((group, name, args) -> {
+      if (name.equals("prepare") && group == 3) {
+        known.add(PartHeader.read(args).known());
+      }
+      return answer(group, name, args);
+    });
     next("prepare 2", refusal(Refusal.LOCKED));
     next("prepare 2", silentFor(1_000));
     client.send(MSET);

@@ -102,10 +102,9 @@ class MovingSlotProperties {
       }
     }
     assertEquals(expected.keySet(), world.answers.keySet());
-    world.answers.forEach(
-        (name, answer) -> {
-          assertFalse(answer.startsWith("-"), answer);
-          assertEquals(expected.get(name), answer, name);
-        });
+    world.answers.forEach((name, answer) -> {
+      assertFalse(answer.startsWith("-"), answer);
+      assertEquals(expected.get(name), answer, name);
+    });
   }
 }

@@ -53,15 +53,14 @@ final class ApiRoutesTest {
             "OOM full", 507,
             "RATELIMITED later", 429,
             "ERR max number of clients reached", 429)
-        .forEach(
-            (reply, status) -> {
-              FullHttpResponse response =
-                  Responses.error(ApiException.ofReply(reply), Route.Form.PLAIN);
-              assertEquals(status, response.status().code(), reply);
-              assertEquals(
-                  status == 504,
-                  response.content().toString(UTF_8).contains("\"outcome\":\"unknown\""),
-                  reply);
-            });
+        .forEach((reply, status) -> {
+          FullHttpResponse response =
+              Responses.error(ApiException.ofReply(reply), Route.Form.PLAIN);
+          assertEquals(status, response.status().code(), reply);
+          assertEquals(
+              status == 504,
+              response.content().toString(UTF_8).contains("\"outcome\":\"unknown\""),
+              reply);
+        });
   }
 }

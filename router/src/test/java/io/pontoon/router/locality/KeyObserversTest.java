@@ -35,12 +35,11 @@ final class KeyObserversTest {
     KeyCursor cursor = new KeyCursor();
     List<Integer> indexes = new ArrayList<>();
     assertCollected(
-        observed(
-            args -> {
-              for (cursor.reset(MSET, args); cursor.next(); ) {
-                indexes.add(cursor.index());
-              }
-            }));
+        observed(args -> {
+          for (cursor.reset(MSET, args); cursor.next(); ) {
+            indexes.add(cursor.index());
+          }
+        }));
     assertEquals(List.of(0, 2), indexes);
     assertFalse(cursor.next());
   }

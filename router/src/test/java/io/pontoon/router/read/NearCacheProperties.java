@@ -116,15 +116,14 @@ class NearCacheProperties {
     AtomicBoolean over = new AtomicBoolean();
     writes.find(GET, args(0), false, clock.monotonicNanos(), DAY);
     CompletableFuture<Integer> reader =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int kept = 0;
-              while (!over.get() || kept == 0) {
-                long sentAt = clock.monotonicNanos();
-                kept += keep(reads, 0, value.get(), sentAt) ? 1 : 0;
-              }
-              return kept;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int kept = 0;
+          while (!over.get() || kept == 0) {
+            long sentAt = clock.monotonicNanos();
+            kept += keep(reads, 0, value.get(), sentAt) ? 1 : 0;
+          }
+          return kept;
+        });
     for (int i = 0; i < 100_000; i++) {
       int written = value.incrementAndGet();
       writes.invalidate(name(0), 0, name(0).length);

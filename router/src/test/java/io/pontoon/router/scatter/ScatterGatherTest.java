@@ -131,10 +131,9 @@ class ScatterGatherTest {
     all.nextPart().onReply(OK, 0, OK.length);
     all.nextPart().onError(Failure.of(DOWN));
     ReplySink last = all.nextPart();
-    all.gatherAll(
-        replies ->
-            Arrays.stream(replies)
-                .forEach(reply -> said.add(new String(reply, StandardCharsets.ISO_8859_1))));
+    all.gatherAll(replies ->
+        Arrays.stream(replies)
+            .forEach(reply -> said.add(new String(reply, StandardCharsets.ISO_8859_1))));
     assertEquals(List.of(), said);
     byte[] error = Failure.of("ERR no").reply();
     last.onReply(error, 0, error.length);

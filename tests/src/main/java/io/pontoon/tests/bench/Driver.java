@@ -77,23 +77,18 @@ public final class Driver {
             .description("print the method and options of the named workloads")
             .build());
     CommandLine line = new CommandLine(spec).setOverwrittenOptionsAllowed(true);
-    return line.setExecutionStrategy(
-        parsed -> {
-          if (CommandLine.printHelpIfRequested(parsed)) {
-            return 0;
-          }
-          if (parsed.hasMatchedOption("--list")) {
-            known.forEach(
-                each ->
-                    line.getOut()
-                        .println(
-                            suite
-                                ? each.name()
-                                : "%-20s %s".formatted(each.name(), each.summary())));
-            return 0;
-          }
-          return run(line, choose(line, known, suite), launcher, directory);
-        });
+    return line.setExecutionStrategy(parsed -> {
+      if (CommandLine.printHelpIfRequested(parsed)) {
+        return 0;
+      }
+      if (parsed.hasMatchedOption("--list")) {
+        known.forEach(each ->
+            line.getOut()
+                .println(suite ? each.name() : "%-20s %s".formatted(each.name(), each.summary())));
+        return 0;
+      }
+      return run(line, choose(line, known, suite), launcher, directory);
+    });
   }
 
   private static void addOption(CommandSpec spec, String name, String value) {

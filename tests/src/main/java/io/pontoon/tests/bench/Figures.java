@@ -98,9 +98,8 @@ final class Figures {
   private static void latencies(Run run, Cluster cluster, Map<String, Load.Source> commands) {
     Rounds rounds = new Rounds();
     for (int round = 0; round < ROUNDS; round++) {
-      commands.forEach(
-          (name, source) ->
-              rounds.add(name, Load.to(cluster.port).measure(run.decimal("scale"), source)));
+      commands.forEach((name, source) ->
+          rounds.add(name, Load.to(cluster.port).measure(run.decimal("scale"), source)));
     }
     run.print(
         "| One command at a time | p50 ms | p99 ms | commands | errors |\n"

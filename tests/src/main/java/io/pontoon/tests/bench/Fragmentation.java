@@ -129,13 +129,12 @@ final class Fragmentation implements AutoCloseable {
     return Load.to(port)
         .connections(2)
         .requests(requests)
-        .start(
-            request -> {
-              long first = keys.getAndAdd(shape.keys());
-              for (long key = first; key < first + shape.keys(); key++) {
-                shape.writer().accept(request, prefix + key);
-              }
-            });
+        .start(request -> {
+          long first = keys.getAndAdd(shape.keys());
+          for (long key = first; key < first + shape.keys(); key++) {
+            shape.writer().accept(request, prefix + key);
+          }
+        });
   }
 
   private void round(Shape shape) throws IOException {
@@ -171,15 +170,14 @@ final class Fragmentation implements AutoCloseable {
     Load load =
         Load.to(port)
             .requests(Math.ceilDiv(written.keys, DELETED_AT_ONCE))
-            .start(
-                request -> {
-                  long first = request.number() * DELETED_AT_ONCE;
-                  for (long key = first; key < first + DELETED_AT_ONCE; key++) {
-                    if ((key % 10 == 0) == ofSurvivors) {
-                      request.add("DEL", written.prefix + key);
-                    }
-                  }
-                })
+            .start(request -> {
+              long first = request.number() * DELETED_AT_ONCE;
+              for (long key = first; key < first + DELETED_AT_ONCE; key++) {
+                if ((key % 10 == 0) == ofSurvivors) {
+                  request.add("DEL", written.prefix + key);
+                }
+              }
+            })
             .join();
     if (load.errors() > 0) {
       throw new IOException("a deletion has failed" + load.firstError());

@@ -38,12 +38,11 @@ final class SearchOutages {
     SplittableRandom random = new SplittableRandom(1);
     words = random.longs(20_000, 1L << 32, 1L << 36).mapToObj(n -> Long.toString(n, 36)).toList();
     texts =
-        Stream.generate(
-                () ->
-                    random
-                        .ints(1000, 0, words.size())
-                        .mapToObj(words::get)
-                        .collect(Collectors.joining(" ")))
+        Stream.generate(() ->
+                random
+                    .ints(1000, 0, words.size())
+                    .mapToObj(words::get)
+                    .collect(Collectors.joining(" ")))
             .limit(200)
             .toList();
   }

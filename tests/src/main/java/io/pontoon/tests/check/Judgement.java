@@ -46,20 +46,19 @@ public record Judgement(
     Map<Kind, Long> faults = new EnumMap<>(Kind.class);
     Map<String, Verdict.Wrong> wrong = new TreeMap<>();
     Map<String, String> undecided = new TreeMap<>();
-    histories.forEach(
-        (key, operations) -> {
-          for (Operation operation : operations) {
-            fates[operation.fate().ordinal()]++;
-          }
-          switch (Linearizability.check(operations)) {
-            case Verdict.Right() -> {}
-            case Verdict.Undecided(String why) -> undecided.put(key, why);
-            case Verdict.Wrong verdict -> {
-              wrong.put(key, verdict);
-              verdict.faults().forEach(f -> faults.merge(f.kind(), f.count(), Long::sum));
-            }
-          }
-        });
+    histories.forEach((key, operations) -> {
+      for (Operation operation : operations) {
+        fates[operation.fate().ordinal()]++;
+      }
+      switch (Linearizability.check(operations)) {
+        case Verdict.Right() -> {}
+        case Verdict.Undecided(String why) -> undecided.put(key, why);
+        case Verdict.Wrong verdict -> {
+          wrong.put(key, verdict);
+          verdict.faults().forEach(f -> faults.merge(f.kind(), f.count(), Long::sum));
+        }
+      }
+    });
     long answered = fates[Operation.Fate.ANSWERED.ordinal()];
     long unknown = fates[Operation.Fate.UNKNOWN.ordinal()];
     long refused = fates[Operation.Fate.REFUSED.ordinal()];

@@ -326,10 +326,9 @@ final class Search {
         }
         ways =
             ways.stream()
-                .map(
-                    way ->
-                        new Configuration(
-                            way.value(), way.done(), way.covered(), less(way.used(), kind)))
+                .map(way ->
+                    new Configuration(
+                        way.value(), way.done(), way.covered(), less(way.used(), kind)))
                 .toList();
       }
     }

@@ -228,11 +228,10 @@ public final class Hosts implements AutoCloseable {
    */
   public <T> T on(int host, Callable<T> action) {
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              NativeParts.enterNamespace(namespace(host));
-              return action.call();
-            });
+        new FutureTask<>(() -> {
+          NativeParts.enterNamespace(namespace(host));
+          return action.call();
+        });
     Thread.ofPlatform().daemon().name(name(host)).start(task);
     try {
       return task.get();

@@ -149,13 +149,12 @@ final class ModelWorld implements Clock {
     public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
       End near = new End(this, self, handler);
       int port = target.next().getPort();
-      transmit(
-          () -> {
-            Host there = listening.get(port);
-            if (there != null && there.acceptor != null && !there.dead && !dead && !near.closed) {
-              there.acceptor.accept(near);
-            }
-          });
+      transmit(() -> {
+        Host there = listening.get(port);
+        if (there != null && there.acceptor != null && !there.dead && !dead && !near.closed) {
+          there.acceptor.accept(near);
+        }
+      });
       return new Link(near);
     }
 

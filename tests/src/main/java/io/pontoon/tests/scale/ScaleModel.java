@@ -263,11 +263,8 @@ public final class ScaleModel implements ScaleCluster {
       for (GroupInfo group : in.groups()) {
         group
             .replicas()
-            .forEach(
-                replica ->
-                    groupsByNode
-                        .computeIfAbsent(replica.node(), none -> new ArrayList<>())
-                        .add(group));
+            .forEach(replica ->
+                groupsByNode.computeIfAbsent(replica.node(), none -> new ArrayList<>()).add(group));
       }
     }
     return groupsByNode.getOrDefault(node, List.of());

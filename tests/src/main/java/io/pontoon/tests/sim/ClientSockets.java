@@ -163,12 +163,11 @@ public final class ClientSockets {
         process.world.after(
             process.world.clientDelay(),
             () ->
-                loop.execute(
-                    () -> {
-                      channel.close();
-                      channel.releaseInbound();
-                      channel.releaseOutbound();
-                    }));
+                loop.execute(() -> {
+                  channel.close();
+                  channel.releaseInbound();
+                  channel.releaseOutbound();
+                }));
       }
     }
 

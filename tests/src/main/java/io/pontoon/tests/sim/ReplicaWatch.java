@@ -237,19 +237,18 @@ final class ReplicaWatch {
       return;
     }
     world.trace().mix(now.term() * 31 + now.role().ordinal());
-    world.say(
-        () ->
-            node
-                + " group "
-                + replica.group()
-                + ": "
-                + now.role()
-                + " in term "
-                + now.term()
-                + ", leader "
-                + now.leader()
-                + ", "
-                + replica.raftStatus());
+    world.say(() ->
+        node
+            + " group "
+            + replica.group()
+            + ": "
+            + now.role()
+            + " in term "
+            + now.term()
+            + ", leader "
+            + now.leader()
+            + ", "
+            + replica.raftStatus());
     if (now.role() == Ready.Role.LEADER) {
       truth.leads(node, now.term(), this);
     }

@@ -116,8 +116,7 @@ public final class RollingUpgrade implements Work {
   private boolean isComplete() {
     return finished
         && world.nodes().stream()
-            .allMatch(
-                node ->
-                    node.core() == null || node.core().map().version() == ClusterVersion.CURRENT);
+            .allMatch(node ->
+                node.core() == null || node.core().map().version() == ClusterVersion.CURRENT);
   }
 }

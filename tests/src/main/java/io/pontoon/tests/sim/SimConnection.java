@@ -253,13 +253,12 @@ public final class SimConnection {
       processRun.ends().remove(this);
       if (!told) {
         told = true;
-        thread.execute(
-            () -> {
-              if (hello != null) {
-                handler.onDown(this);
-              }
-              closed();
-            });
+        thread.execute(() -> {
+          if (hello != null) {
+            handler.onDown(this);
+          }
+          closed();
+        });
       }
     }
 

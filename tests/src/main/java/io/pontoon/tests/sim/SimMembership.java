@@ -116,18 +116,17 @@ public final class SimMembership implements Membership {
 
   private String beats() {
     StringBuilder text = new StringBuilder();
-    heard.forEach(
-        (name, one) ->
-            text.append(name)
-                .append('\n')
-                .append(one.run)
-                .append('\n')
-                .append(one.beat)
-                .append('\n')
-                .append(one.member.mapEpoch())
-                .append('\n')
-                .append(one.member.about().text())
-                .append('\n'));
+    heard.forEach((name, one) ->
+        text.append(name)
+            .append('\n')
+            .append(one.run)
+            .append('\n')
+            .append(one.beat)
+            .append('\n')
+            .append(one.member.mapEpoch())
+            .append('\n')
+            .append(one.member.about().text())
+            .append('\n'));
     return text.toString();
   }
 
@@ -202,11 +201,10 @@ public final class SimMembership implements Membership {
   @Override
   public void nodes(Collection<Integer> ids) {
     List<Integer> known = List.copyOf(ids);
-    loop.execute(
-        () -> {
-          nodes = known;
-          memberList.nodes(known).forEach(heard::remove);
-        });
+    loop.execute(() -> {
+      nodes = known;
+      memberList.nodes(known).forEach(heard::remove);
+    });
   }
 
   @Override

@@ -53,14 +53,13 @@ public final class SimRouter extends SimProcess {
             heapBytes);
     loops
         .getFirst()
-        .execute(
-            () -> {
-              configured = world.names();
+        .execute(() -> {
+          configured = world.names();
 
-              RouterConfig today = config.with(RouterConfig.CLUSTER_NODES, configured);
-              core = new RouterCore(today, ports, () -> PORT);
-              core.join();
-            });
+          RouterConfig today = config.with(RouterConfig.CLUSTER_NODES, configured);
+          core = new RouterCore(today, ports, () -> PORT);
+          core.join();
+        });
   }
 
   @Override
@@ -143,11 +142,10 @@ public final class SimRouter extends SimProcess {
     RouterCore stopped = core;
     loops
         .getFirst()
-        .execute(
-            () -> {
-              stopped.leave();
-              stopped.clientGateway().drain(100_000_000);
-            });
+        .execute(() -> {
+          stopped.leave();
+          stopped.clientGateway().drain(100_000_000);
+        });
     world.after(
         100_000_000,
         () -> {

@@ -466,10 +466,9 @@ public final class SimWorld {
    * might keep to itself what is thrown at it.
    */
   void fail(SimFailure failure) {
-    later(
-        () -> {
-          throw failure;
-        });
+    later(() -> {
+      throw failure;
+    });
   }
 
   public void fail(String kind, String form, Object... seen) {

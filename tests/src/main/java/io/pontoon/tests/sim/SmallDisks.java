@@ -102,11 +102,10 @@ public final class SmallDisks {
       world.say(() -> node + " gets a disk of " + disk + " bytes, and memory.max " + memory);
       node.disk().resize(disk);
       node.tiering().keepMemory();
-      node.restartWith(
-          config ->
-              config
-                  .with(NodeConfig.MEMORY_MAX, memory)
-                  .with(NodeConfig.TIERING_DATA_MAX, isTiered ? 20 * memory : 0));
+      node.restartWith(config ->
+          config
+              .with(NodeConfig.MEMORY_MAX, memory)
+              .with(NodeConfig.TIERING_DATA_MAX, isTiered ? 20 * memory : 0));
     }
   }
 
@@ -208,11 +207,10 @@ public final class SmallDisks {
 
   private String disks() {
     return world.nodes().stream()
-        .map(
-            node ->
-                "\n  %s has %d bytes of data, and %d of %d bytes free"
-                    .formatted(
-                        node, dataBytes(node), node.disk().freeBytes(), node.disk().totalBytes()))
+        .map(node ->
+            "\n  %s has %d bytes of data, and %d of %d bytes free"
+                .formatted(
+                    node, dataBytes(node), node.disk().freeBytes(), node.disk().totalBytes()))
         .collect(Collectors.joining());
   }
 

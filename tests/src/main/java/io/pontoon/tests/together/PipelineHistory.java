@@ -460,10 +460,9 @@ public final class PipelineHistory {
       throw new BrokenPromise(found.getFirst().kind().toString(), found.getFirst().why());
     }
     Publications.check(messages, subscriptions)
-        .ifPresent(
-            violation -> {
-              throw new BrokenPromise(violation.kind(), violation.seen());
-            });
+        .ifPresent(violation -> {
+          throw new BrokenPromise(violation.kind(), violation.seen());
+        });
     List<String> missing = enqueued.stream().filter(item -> !dequeued.containsKey(item)).toList();
     if (faultless && missing.size() > unansweredPops) {
       throw new BrokenPromise(

@@ -118,16 +118,15 @@ final class SeveralKeysClients {
       } else if (now - progress > UNLOCKED_WITHIN_NANOS) {
         return false;
       }
-      reader.connected(
-          connection -> {
-            while (ends.left() > 0) {
-              int before = ends.left();
-              reader.exchange(connection, ends.open());
-              if (ends.left() == before) {
-                return;
-              }
-            }
-          });
+      reader.connected(connection -> {
+        while (ends.left() > 0) {
+          int before = ends.left();
+          reader.exchange(connection, ends.open());
+          if (ends.left() == before) {
+            return;
+          }
+        }
+      });
     }
     return true;
   }

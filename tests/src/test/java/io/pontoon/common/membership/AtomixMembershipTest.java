@@ -171,12 +171,11 @@ class AtomixMembershipTest {
         PATIENCE,
         () ->
             running.stream()
-                .allMatch(
-                    one ->
-                        one.membership.members().stream()
-                                .filter(each -> each.state() == State.ALIVE)
-                                .count()
-                            == size));
+                .allMatch(one ->
+                    one.membership.members().stream()
+                            .filter(each -> each.state() == State.ALIVE)
+                            .count()
+                        == size));
     long meeting = System.nanoTime() - began;
     Await.elapse(Duration.ofSeconds(5));
     changes.clear();
@@ -314,17 +313,16 @@ class AtomixMembershipTest {
     List<Integer> nodes = List.of(1, 2);
     GossipNetwork confused = network(Hello.Role.NODE, 2, nodes);
     Set<Long> probes = ConcurrentHashMap.newKeySet();
-    confused.receiver(
-        probe -> {
-          probes.add(probe.request());
-          confused.send(
-              confused.frame(
-                  GossipFrame.Kind.ANSWERED,
-                  probe.request(),
-                  probe.from(),
-                  probe.subject(),
-                  new byte[0]));
-        });
+    confused.receiver(probe -> {
+      probes.add(probe.request());
+      confused.send(
+          confused.frame(
+              GossipFrame.Kind.ANSWERED,
+              probe.request(),
+              probe.from(),
+              probe.subject(),
+              new byte[0]));
+    });
     start(Hello.Role.NODE, 1, nodes);
     Await.until("node 1 probes for the third time", PATIENCE, () -> probes.size() >= 3);
   }

@@ -50,9 +50,8 @@ final class CiCoverageTest {
   private record Selection(List<String> classes, List<String> tags, List<String> excluded) {
     boolean runs(Tests tests) {
       return classes.stream()
-              .anyMatch(
-                  glob ->
-                      FileSystems.getDefault().getPathMatcher("glob:" + glob).matches(tests.file()))
+              .anyMatch(glob ->
+                  FileSystems.getDefault().getPathMatcher("glob:" + glob).matches(tests.file()))
           && (tags.isEmpty() || !Collections.disjoint(tags, tests.tags()))
           && Collections.disjoint(excluded, tests.tags());
     }
@@ -143,12 +142,11 @@ final class CiCoverageTest {
   private static Stream<Selection> selections(String profile) {
     return Stream.of("default-test", "integration")
         .filter(id -> !setting(id, "skip", profile).equals(List.of("true")))
-        .map(
-            id ->
-                new Selection(
-                    setting(id, "includes", profile),
-                    setting(id, "groups", profile),
-                    setting(id, "excludedGroups", profile)));
+        .map(id ->
+            new Selection(
+                setting(id, "includes", profile),
+                setting(id, "groups", profile),
+                setting(id, "excludedGroups", profile)));
   }
 
   /**
@@ -165,12 +163,11 @@ final class CiCoverageTest {
   private static String resolve(String value, String profile) {
     return PROPERTY
         .matcher(value)
-        .replaceAll(
-            name -> {
-              String own = text("//profile[id='" + profile + "']/properties/" + name.group(1));
-              return resolve(
-                  own.isEmpty() ? text("/project/properties/" + name.group(1)) : own, profile);
-            });
+        .replaceAll(name -> {
+          String own = text("//profile[id='" + profile + "']/properties/" + name.group(1));
+          return resolve(
+              own.isEmpty() ? text("/project/properties/" + name.group(1)) : own, profile);
+        });
   }
 
   private static String text(String path) {

@@ -30,13 +30,12 @@ final class CommandReference {
         groups.keySet().stream()
             .map(group -> "[" + title(group) + "](#" + group + ")")
             .collect(Collectors.joining(", ", "Groups: ", ".\n")));
-    groups.forEach(
-        (group, commands) -> {
-          text.append("\n## ").append(title(group)).append("\n\n");
-          text.append("| Command | Summary | Since | ACL | Mirror |\n");
-          text.append("| --- | --- | --- | --- | --- |\n");
-          commands.stream().flatMap(CommandReference::forms).forEach(row -> text.append(row(row)));
-        });
+    groups.forEach((group, commands) -> {
+      text.append("\n## ").append(title(group)).append("\n\n");
+      text.append("| Command | Summary | Since | ACL | Mirror |\n");
+      text.append("| --- | --- | --- | --- | --- |\n");
+      commands.stream().flatMap(CommandReference::forms).forEach(row -> text.append(row(row)));
+    });
     return text.toString();
   }
 

@@ -116,19 +116,17 @@ final class LongPartsTest {
 
   @Test
   void everyListedClassHasTestsToRun() {
-    PARTS.forEach(
-        (part, words) -> {
-          boolean whole = words.contains(WHOLE);
-          for (String word : words) {
-            assertTrue(
-                word.equals(WHOLE)
-                    || word.startsWith("-D")
-                    || CLASSES.stream()
-                        .anyMatch(
-                            test -> test.isSelectedBy(word) && (whole || test.hasLongTests())),
-                word + " selects no test of part " + part);
-          }
-        });
+    PARTS.forEach((part, words) -> {
+      boolean whole = words.contains(WHOLE);
+      for (String word : words) {
+        assertTrue(
+            word.equals(WHOLE)
+                || word.startsWith("-D")
+                || CLASSES.stream()
+                    .anyMatch(test -> test.isSelectedBy(word) && (whole || test.hasLongTests())),
+            word + " selects no test of part " + part);
+      }
+    });
   }
 
   @Test

@@ -121,30 +121,28 @@ class TidyTest {
     Map<String, Integer> tooLong = longerThan(METHOD_LINES, Sources.java());
     Map<String, Integer> allowed = ratchet();
     List<String> wrong = new ArrayList<>();
-    tooLong.forEach(
-        (what, lines) -> {
-          Integer limit = allowed.get(what);
-          if (limit == null || lines > limit) {
-            wrong.add(
-                what
-                    + " has "
-                    + lines
-                    + " lines"
-                    + (limit == null ? "" : ", more than the " + limit + " it had"));
-          }
-        });
-    allowed.forEach(
-        (what, limit) -> {
-          int lines = tooLong.getOrDefault(what, 0);
-          if (lines < limit) {
-            wrong.add(
-                what
-                    + " has shrunk: write "
-                    + (lines == 0 ? "nothing" : lines)
-                    + " into size-ratchet.txt in place of "
-                    + limit);
-          }
-        });
+    tooLong.forEach((what, lines) -> {
+      Integer limit = allowed.get(what);
+      if (limit == null || lines > limit) {
+        wrong.add(
+            what
+                + " has "
+                + lines
+                + " lines"
+                + (limit == null ? "" : ", more than the " + limit + " it had"));
+      }
+    });
+    allowed.forEach((what, limit) -> {
+      int lines = tooLong.getOrDefault(what, 0);
+      if (lines < limit) {
+        wrong.add(
+            what
+                + " has shrunk: write "
+                + (lines == 0 ? "nothing" : lines)
+                + " into size-ratchet.txt in place of "
+                + limit);
+      }
+    });
     assertEquals("", String.join("\n", wrong), "a method may have " + METHOD_LINES + " lines");
   }
 

@@ -241,11 +241,10 @@ final class ArchiveObjectsTest {
   @Test
   void aListingThatPruningOvertakesFindsTheNewBase() throws IOException {
     write("1");
-    archive.store.beforeNextGet(
-        () -> {
-          archive.base();
-          pruneOneObjectAtATime();
-        });
+    archive.store.beforeNextGet(() -> {
+      archive.base();
+      pruneOneObjectAtATime();
+    });
     Catalog catalog = archive.catalog();
     assertEquals(List.of(), catalog.unusableBases());
     assertEquals(

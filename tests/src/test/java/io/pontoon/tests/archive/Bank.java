@@ -67,18 +67,17 @@ final class Bank implements AutoCloseable {
   }
 
   private CompletableFuture<Void> write(RespConnection client, LongConsumer step) {
-    return inThread(
-        () -> {
-          try (client) {
-            for (long number = 1; !isStopped; number++, Await.elapse(PAUSE)) {
-              step.accept(number);
-            }
-          } catch (ServerException lost) {
-            if (!mayLoseCluster) {
-              throw lost;
-            }
-          }
-        });
+    return inThread(() -> {
+      try (client) {
+        for (long number = 1; !isStopped; number++, Await.elapse(PAUSE)) {
+          step.accept(number);
+        }
+      } catch (ServerException lost) {
+        if (!mayLoseCluster) {
+          throw lost;
+        }
+      }
+    });
   }
 
   private static void transfer(RespConnection client, long number) {
@@ -127,16 +126,15 @@ final class Bank implements AutoCloseable {
   /** Audits a follower until {@link #close}. It must never go back to an earlier round. */
   void watch(Target follower) {
     auditors.add(
-        inThread(
-            () -> {
-              try (RespConnection copy = follower.connect()) {
-                for (long newest = 0; !isClosed; Await.elapse(PAUSE)) {
-                  long round = audit(copy);
-                  assertTrue(round < 0 || round >= newest, round + " after " + newest);
-                  newest = Math.max(newest, round);
-                }
-              }
-            }));
+        inThread(() -> {
+          try (RespConnection copy = follower.connect()) {
+            for (long newest = 0; !isClosed; Await.elapse(PAUSE)) {
+              long round = audit(copy);
+              assertTrue(round < 0 || round >= newest, round + " after " + newest);
+              newest = Math.max(newest, round);
+            }
+          }
+        }));
   }
 
   /** Waits until a follower has a round that began after this call. */

@@ -35,15 +35,14 @@ final class MovingJobs implements AutoCloseable {
 
   /** Starts the workers. If the queues {@code grow}, each job adds two more. */
   void start(Target server, boolean grow) {
-    WORKERS.forEach(
-        (app, command) -> {
-          Path log = tools.file(app + ".log");
-          String pid =
-              tools.bash(
-                  "cd '%s/moving'; GROW=%s REDIS_URL=redis://127.0.0.1:%d %s >>'%s' 2>&1 & echo $!"
-                      .formatted(APPS, grow ? "yes" : "no", server.port(), command, log));
-          running.add(Long.parseLong(pid));
-        });
+    WORKERS.forEach((app, command) -> {
+      Path log = tools.file(app + ".log");
+      String pid =
+          tools.bash(
+              "cd '%s/moving'; GROW=%s REDIS_URL=redis://127.0.0.1:%d %s >>'%s' 2>&1 & echo $!"
+                  .formatted(APPS, grow ? "yes" : "no", server.port(), command, log));
+      running.add(Long.parseLong(pid));
+    });
   }
 
   private void await(String app, String what, BooleanSupplier condition) {

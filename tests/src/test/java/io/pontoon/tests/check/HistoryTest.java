@@ -62,25 +62,24 @@ class HistoryTest {
       int client = t;
       threads.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int i = 0; i < 3000; i++) {
-                      History.Call call = history.begin(client, "counter", Action.INCR, null);
-                      long number;
-                      if (atomic) {
-                        number = counter.incrementAndGet();
-                      } else {
-                        number = counter.get() + 1;
-                        Thread.onSpinWait();
-                        counter.set(number);
-                      }
-                      call.answered(Long.toString(number));
-                      History.Call mixed = history.begin(client, "cell", Action.GETSET, "v" + i);
-                      mixed.answered(register.getAndSet("v" + i));
-                      History.Call read = history.begin(client, "cell", Action.GET, null);
-                      read.answered(register.get());
-                    }
-                  }));
+              .start(() -> {
+                for (int i = 0; i < 3000; i++) {
+                  History.Call call = history.begin(client, "counter", Action.INCR, null);
+                  long number;
+                  if (atomic) {
+                    number = counter.incrementAndGet();
+                  } else {
+                    number = counter.get() + 1;
+                    Thread.onSpinWait();
+                    counter.set(number);
+                  }
+                  call.answered(Long.toString(number));
+                  History.Call mixed = history.begin(client, "cell", Action.GETSET, "v" + i);
+                  mixed.answered(register.getAndSet("v" + i));
+                  History.Call read = history.begin(client, "cell", Action.GET, null);
+                  read.answered(register.get());
+                }
+              }));
     }
     for (Thread thread : threads) {
       thread.join();

@@ -90,21 +90,19 @@ class ScriptedLibrariesTest {
       delay(redisson);
       start(round -> limit(redisson.getRateLimiter("limiter:" + round)));
       RMapCache<String, Integer> cache = redisson.getMapCache("cache");
-      start(
-          round ->
-              assertEquals(
-                  round == 0 ? null : round - 1, cache.put("round", round, 1, TimeUnit.HOURS)));
+      start(round ->
+          assertEquals(
+              round == 0 ? null : round - 1, cache.put("round", round, 1, TimeUnit.HOURS)));
       var buckets = Bucket4jLettuce.casBasedBuilder(lettuce).build();
       BucketConfiguration daily =
           BucketConfiguration.builder()
               .addLimit(limit -> limit.capacity(PERMITS).refillIntervally(1, Duration.ofDays(1)))
               .build();
-      start(
-          round -> {
-            Bucket bucket =
-                buckets.getProxy(("bucket:" + round).getBytes(StandardCharsets.UTF_8), () -> daily);
-            assertLimited(() -> bucket.tryConsume(1));
-          });
+      start(round -> {
+        Bucket bucket =
+            buckets.getProxy(("bucket:" + round).getBytes(StandardCharsets.UTF_8), () -> daily);
+        assertLimited(() -> bucket.tryConsume(1));
+      });
       meanwhile.run();
       stopped = true;
       applications.forEach(each -> each.thread().join());
@@ -119,16 +117,15 @@ class ScriptedLibrariesTest {
     AtomicInteger turns = new AtomicInteger();
     var counter = redisson.getAtomicLong("counted under " + lock.getName());
     for (int i = 0; i < 2; i++) {
-      start(
-          round -> {
-            lock.lock();
-            try {
-              assertEquals(turns.getAndIncrement(), counter.get());
-              counter.set(turns.get());
-            } finally {
-              lock.unlock();
-            }
-          });
+      start(round -> {
+        lock.lock();
+        try {
+          assertEquals(turns.getAndIncrement(), counter.get());
+          counter.set(turns.get());
+        } finally {
+          lock.unlock();
+        }
+      });
     }
   }
 
@@ -136,11 +133,10 @@ class ScriptedLibrariesTest {
   private void delay(RedissonClient redisson) {
     RBlockingQueue<Integer> queue = redisson.getBlockingQueue("jobs");
     var delayed = redisson.getDelayedQueue(queue);
-    start(
-        round -> {
-          delayed.offer(round, 20, TimeUnit.MILLISECONDS);
-          assertEquals(round, queue.takeAsync().toCompletableFuture().join());
-        });
+    start(round -> {
+      delayed.offer(round, 20, TimeUnit.MILLISECONDS);
+      assertEquals(round, queue.takeAsync().toCompletableFuture().join());
+    });
   }
 
   private static void limit(RRateLimiter limiter) {

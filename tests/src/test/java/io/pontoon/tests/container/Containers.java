@@ -77,12 +77,11 @@ final class Containers implements AutoCloseable {
     }
     cluster.all.put("router1", container("router"));
     cluster.all.put("router2", container("router"));
-    cluster.all.forEach(
-        (name, one) ->
-            one.withNetwork(cluster.network)
-                .withNetworkAliases(name)
-                .withEnv("PONTOON_CLUSTER_NODES", FOUNDERS)
-                .waitingFor(new Running()));
+    cluster.all.forEach((name, one) ->
+        one.withNetwork(cluster.network)
+            .withNetworkAliases(name)
+            .withEnv("PONTOON_CLUSTER_NODES", FOUNDERS)
+            .waitingFor(new Running()));
     cluster.all.values().parallelStream().forEach(GenericContainer::start);
     cluster.awaitWritable();
     return cluster;

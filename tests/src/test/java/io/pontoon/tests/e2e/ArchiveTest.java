@@ -75,13 +75,12 @@ class ArchiveTest {
     try (Stream<Path> files = Files.walk(home)) {
       return files
           .filter(file -> file.toString().endsWith(".md"))
-          .flatMap(
-              page ->
-                  Pattern.compile("]\\(([^):# ]+)[)#]")
-                      .matcher(Processes.read(page))
-                      .results()
-                      .filter(link -> !Files.exists(page.resolveSibling(link.group(1))))
-                      .map(link -> home.relativize(page) + ": " + link.group(1)))
+          .flatMap(page ->
+              Pattern.compile("]\\(([^):# ]+)[)#]")
+                  .matcher(Processes.read(page))
+                  .results()
+                  .filter(link -> !Files.exists(page.resolveSibling(link.group(1))))
+                  .map(link -> home.relativize(page) + ": " + link.group(1)))
           .toList();
     }
   }

@@ -73,11 +73,10 @@ class ConsistencyTest {
             "GET k LOUD", "ERR wrong number of arguments for 'get' command",
             "WAIT 1 -1", "ERR timeout is negative");
     try (RespConnection connection = cluster.connect()) {
-      answers.forEach(
-          (asked, answer) -> {
-            String said = say(connection, asked);
-            assertTrue(said.startsWith(answer), asked + " → " + said);
-          });
+      answers.forEach((asked, answer) -> {
+        String said = say(connection, asked);
+        assertTrue(said.startsWith(answer), asked + " → " + said);
+      });
       assertTrue(connection.call("GET", "k").isNil(), "nothing was written");
     }
   }

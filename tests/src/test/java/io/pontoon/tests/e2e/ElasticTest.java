@@ -225,10 +225,8 @@ class ElasticTest {
           raft.values().forEach(group -> assertTrue(!group.get("checksums").equals("differ")));
           return raft.size() == shards + 1
               && raft.values().stream()
-                  .allMatch(
-                      group ->
-                          group.get("checksums").equals("equal")
-                              && group.get("compared").equals("3"));
+                  .allMatch(group ->
+                      group.get("checksums").equals("equal") && group.get("compared").equals("3"));
         });
   }
 }

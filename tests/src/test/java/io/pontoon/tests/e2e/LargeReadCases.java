@@ -159,13 +159,12 @@ final class LargeReadCases {
   private List<String> words(String text, String own, String element) {
     Map<String, String> whole = Map.of("LONG", element, "SHA", sha);
     return Arrays.stream(text.split(" ", -1))
-        .map(
-            word ->
-                switch (word.charAt(0)) {
-                  case '@' -> (word.startsWith("@@") ? "" : own) + word.substring(1);
-                  case '&' -> otherTag + word.substring(1);
-                  default -> whole.getOrDefault(word, word);
-                })
+        .map(word ->
+            switch (word.charAt(0)) {
+              case '@' -> (word.startsWith("@@") ? "" : own) + word.substring(1);
+              case '&' -> otherTag + word.substring(1);
+              default -> whole.getOrDefault(word, word);
+            })
         .toList();
   }
 }

@@ -291,16 +291,15 @@ class LargeRepliesTest {
     String element = LargeReadCases.element(0).repeat(16);
     int clients = 24;
     CompletableFuture<Void> popped =
-        CompletableFuture.runAsync(
-            () ->
-                atOnce(
-                    clients,
-                    _ -> {
-                      try (RespConnection client = cluster.connect()) {
-                        String got = client.ask("BLPOP", "queue", "0").parts().get(1).text();
-                        assertTrue(element.equals(got));
-                      }
-                    }));
+        CompletableFuture.runAsync(() ->
+            atOnce(
+                clients,
+                _ -> {
+                  try (RespConnection client = cluster.connect()) {
+                    String got = client.ask("BLPOP", "queue", "0").parts().get(1).text();
+                    assertTrue(element.equals(got));
+                  }
+                }));
     try (RespConnection client = cluster.connect()) {
       for (int i = 0; i < clients; i++) {
         client.ask("RPUSH", "{queue}:next", element);

@@ -99,11 +99,10 @@ class UpgradeTest {
   }
 
   private static void restartRouter(TestCluster cluster, Bookkeepers books, Path program) {
-    books.disconnectedDuring(
-        () -> {
-          restart(cluster, program, TestCluster.router());
-          cluster.awaitWritable();
-        });
+    books.disconnectedDuring(() -> {
+      restart(cluster, program, TestCluster.router());
+      cluster.awaitWritable();
+    });
     books.awaitProgress(200, Await.PATIENCE);
   }
 

@@ -48,11 +48,10 @@ class WipeTest {
     int id = Integer.parseInt(node.substring(4));
     return map != null
         && map.groups().stream()
-            .allMatch(
-                group ->
-                    group.isSteady()
-                        && group.replicas().size() == FOUNDERS
-                        && group.replicaOn(id).id() > FOUNDERS);
+            .allMatch(group ->
+                group.isSteady()
+                    && group.replicas().size() == FOUNDERS
+                    && group.replicaOn(id).id() > FOUNDERS);
   }
 
   private static boolean hasNoOldName(ClusterMap map) {

@@ -71,13 +71,12 @@ public final class DeathWatch {
   /** Reports each death once, with the end of the process's log. */
   void check() {
     List<String> deaths = new ArrayList<>();
-    logs.forEach(
-        (process, log) -> {
-          if (!Processes.alive(process.pid()) && EXPECTED.add(process.pid())) {
-            int exit = process.onExit().join().exitValue();
-            deaths.add(report("a process with exit code " + exit, log));
-          }
-        });
+    logs.forEach((process, log) -> {
+      if (!Processes.alive(process.pid()) && EXPECTED.add(process.pid())) {
+        int exit = process.onExit().join().exitValue();
+        deaths.add(report("a process with exit code " + exit, log));
+      }
+    });
     for (Path dir : clusters) {
       for (Path home : homes(dir)) {
         long pid = pid(home);

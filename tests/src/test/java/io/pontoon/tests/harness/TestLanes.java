@@ -16,12 +16,11 @@ final class TestLanes {
    */
   static int ofCallingTest() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-        .walk(
-            frames ->
-                frames
-                    .map(frame -> frame.getDeclaringClass().getNestHost().getSimpleName())
-                    .filter(name -> name.endsWith("Test"))
-                    .findFirst())
+        .walk(frames ->
+            frames
+                .map(frame -> frame.getDeclaringClass().getNestHost().getSimpleName())
+                .filter(name -> name.endsWith("Test"))
+                .findFirst())
         .map(TestLanes::ofClass)
         .orElseGet(() -> unlessOverridden(1));
   }

@@ -24,9 +24,8 @@ final class OpenApi {
     root = JsonParser.parseString(description).getAsJsonObject();
     root.getAsJsonObject("paths")
         .asMap()
-        .forEach(
-            (path, methods) ->
-                methods.getAsJsonObject().keySet().forEach(each -> unseen.add(each + " " + path)));
+        .forEach((path, methods) ->
+            methods.getAsJsonObject().keySet().forEach(each -> unseen.add(each + " " + path)));
   }
 
   Set<String> operationsWithoutSuccess() {

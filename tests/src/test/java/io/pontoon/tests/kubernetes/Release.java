@@ -189,11 +189,10 @@ final class Release {
     List<Pod> pods = pods(component);
     return pods.size() == count
         && pods.stream()
-            .allMatch(
-                pod ->
-                    !pod.getMetadata().getUid().equals(gone)
-                        && pod.getMetadata().getDeletionTimestamp() == null
-                        && Readiness.isPodReady(pod));
+            .allMatch(pod ->
+                !pod.getMetadata().getUid().equals(gone)
+                    && pod.getMetadata().getDeletionTimestamp() == null
+                    && Readiness.isPodReady(pod));
   }
 
   /** Where clients outside reach the routers. */

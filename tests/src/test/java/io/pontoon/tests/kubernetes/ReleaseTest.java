@@ -225,10 +225,9 @@ class ReleaseTest {
 
   private static boolean hasNoImage(Pod pod) {
     return pod.getStatus().getContainerStatuses().stream()
-        .anyMatch(
-            one ->
-                one.getState().getWaiting() != null
-                    && String.valueOf(one.getState().getWaiting().getReason()).contains("Image"));
+        .anyMatch(one ->
+            one.getState().getWaiting() != null
+                && String.valueOf(one.getState().getWaiting().getReason()).contains("Image"));
   }
 
   @Test

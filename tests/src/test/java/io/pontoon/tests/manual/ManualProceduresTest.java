@@ -70,10 +70,8 @@ class ManualProceduresTest {
   static Stream<String> otherPages() {
     return Example.pages().stream()
         .filter(page -> !ManualExamplesTest.runs(page))
-        .filter(
-            page ->
-                !List.of(DEPLOY, BACKUP, ProductionPageTest.PAGE, MirrorPageTest.PAGE)
-                    .contains(page));
+        .filter(page ->
+            !List.of(DEPLOY, BACKUP, ProductionPageTest.PAGE, MirrorPageTest.PAGE).contains(page));
   }
 
   /**

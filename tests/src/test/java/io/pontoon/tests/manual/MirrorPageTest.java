@@ -64,11 +64,10 @@ class MirrorPageTest {
       places.put("-h mirror -p 6390", "-p " + mirror);
       places.put("mirror:6390", "127.0.0.1:" + mirror);
       Map.of("db", 6379, "valkey", valkey.port(), "standby", standby.port())
-          .forEach(
-              (host, port) -> {
-                places.put("-h " + host, "-p " + port);
-                places.put(host + ":6379", "127.0.0.1:" + port);
-              });
+          .forEach((host, port) -> {
+            places.put("-h " + host, "-p " + port);
+            places.put(host + ":6379", "127.0.0.1:" + port);
+          });
       terminal.define(SYSTEMD);
       type(terminal, "printf %064d 1 >archive.key && echo secret >mirror.password");
       type(

@@ -27,11 +27,10 @@ final class Grammar {
     rules
         .lines()
         .map(line -> line.split(": ", 2))
-        .forEach(
-            rule ->
-                choices
-                    .computeIfAbsent(rule[0], _ -> new ArrayList<>())
-                    .addAll(List.of(rule[1].split(" ; ", -1))));
+        .forEach(rule ->
+            choices
+                .computeIfAbsent(rule[0], _ -> new ArrayList<>())
+                .addAll(List.of(rule[1].split(" ; ", -1))));
   }
 
   String expand(String name) {

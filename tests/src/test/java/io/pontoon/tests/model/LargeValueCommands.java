@@ -171,11 +171,10 @@ final class LargeValueCommands {
         commands.addAll(
             NewerCommands.parse(grammar.expand(rules.get(random.nextInt(rules.size())))));
       }
-      commands.replaceAll(
-          each ->
-              canCopy || !each.getFirst().equals("COPY")
-                  ? each
-                  : List.of("RENAME", each.get(1), each.get(2)));
+      commands.replaceAll(each ->
+          canCopy || !each.getFirst().equals("COPY")
+              ? each
+              : List.of("RENAME", each.get(1), each.get(2)));
       switch (own) {
         case COMMAND -> round.addAll(commands);
         case MULTI -> {

@@ -157,12 +157,10 @@ class RandomCommandsTest {
           // With a positive count, the elements of one reply are distinct and may be sorted. They
           // are therefore not independent, so sample only one of them.
           (command.endsWith("-5") ? all : List.of(all.get(random.nextInt(all.size()))))
-              .forEach(
-                  each ->
-                      sample.add(
-                          Integer.parseInt(
-                              each.text().split("[:{]", -1)[0],
-                              command.equals(PASSWORD) ? 16 : 10)));
+              .forEach(each ->
+                  sample.add(
+                      Integer.parseInt(
+                          each.text().split("[:{]", -1)[0], command.equals(PASSWORD) ? 16 : 10)));
         }
       }
       Uniformity.faults(sample, size)

@@ -178,10 +178,9 @@ final class ServerPair implements AutoCloseable {
     private static String reprintFractions(String reply) {
       return FRACTION
           .matcher(reply)
-          .replaceAll(
-              found ->
-                  found.group().substring(0, 1).replace("$", "\\$")
-                      + Double.parseDouble(found.group(1)));
+          .replaceAll(found ->
+              found.group().substring(0, 1).replace("$", "\\$")
+                  + Double.parseDouble(found.group(1)));
     }
 
     /**
@@ -190,10 +189,8 @@ final class ServerPair implements AutoCloseable {
      */
     private static String roundIdleTimes(String reply) {
       return IDLE.matcher(reply)
-          .replaceAll(
-              idle ->
-                  "\n:"
-                      + Math.min(Long.parseLong(idle.group(1)) / NewerCommands.IDLE_UNIT, 150_000));
+          .replaceAll(idle ->
+              "\n:" + Math.min(Long.parseLong(idle.group(1)) / NewerCommands.IDLE_UNIT, 150_000));
     }
 
     /** Each key's type, expiry and whole value, in an order that is the same on all servers. */

@@ -82,10 +82,8 @@ class SlowLogTest {
     }
     List<Logged> all =
         run("SLOWLOG GET -1").parts().stream()
-            .map(
-                each ->
-                    new Logged(
-                        each.parts().get(3).texts().getFirst(), each.parts().get(2).number()))
+            .map(each ->
+                new Logged(each.parts().get(3).texts().getFirst(), each.parts().get(2).number()))
             .filter(each -> !each.name.equals("SLOWLOG"))
             .sorted(Comparator.comparingLong(Logged::micros))
             .toList();

@@ -184,12 +184,11 @@ class AlertsTest {
         () ->
             started.add(
                 Thread.ofPlatform()
-                    .start(
-                        () -> {
-                          while (!over.get()) {
-                            fault.run();
-                          }
-                        })),
+                    .start(() -> {
+                      while (!over.get()) {
+                        fault.run();
+                      }
+                    })),
         () -> {
           over.set(true);
           started.forEach(AlertsTest::join);

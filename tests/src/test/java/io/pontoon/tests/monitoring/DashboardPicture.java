@@ -189,13 +189,12 @@ final class DashboardPicture {
       String colour = COLOURS.get(i % COLOURS.size());
       String path =
           series.points().stream()
-              .map(
-                  point ->
-                      String.format(
-                          Locale.ROOT,
-                          "%.1f,%.1f",
-                          left + width * (1 - (end - point[0]) / back.toSeconds()),
-                          top + height * (1 - (point[1] - least) / (most - least))))
+              .map(point ->
+                  String.format(
+                      Locale.ROOT,
+                      "%.1f,%.1f",
+                      left + width * (1 - (end - point[0]) / back.toSeconds()),
+                      top + height * (1 - (point[1] - least) / (most - least))))
               .collect(Collectors.joining(" "));
       svg.append("<polyline fill='none' stroke='" + colour + "' points='" + path + "'/>");
       if (i < NAMED) {

@@ -253,21 +253,19 @@ class OutageTest {
 
   /** Ends the broken release's series whose names contain this text. */
   private void stop(String text) {
-    series.replaceAll(
-        (name, values) ->
-            name.contains(BROKEN) && name.contains(text)
-                ? values.split("x", -1)[0] + "x2 stale"
-                : values);
+    series.replaceAll((name, values) ->
+        name.contains(BROKEN) && name.contains(text)
+            ? values.split("x", -1)[0] + "x2 stale"
+            : values);
   }
 
   private void kill(int node) {
-    series.replaceAll(
-        (name, values) ->
-            name.startsWith("pontoon_peer_heard{" + BROKEN)
-                    && name.contains("peer=\"" + node)
-                    && !values.endsWith("stale")
-                ? "1x2 0x8"
-                : values);
+    series.replaceAll((name, values) ->
+        name.startsWith("pontoon_peer_heard{" + BROKEN)
+                && name.contains("peer=\"" + node)
+                && !values.endsWith("stale")
+            ? "1x2 0x8"
+            : values);
     stop("node=\"" + node);
     stop("process=\"node" + node);
   }

@@ -182,12 +182,11 @@ class NetworkFaultsTest {
         RespConnection reader = cluster.connect(leader)) {
       Thread writes =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int i = 0; i < 500; i++) {
-                      writer.ask("INCR", "written");
-                    }
-                  });
+              .start(() -> {
+                for (int i = 0; i < 500; i++) {
+                  writer.ask("INCR", "written");
+                }
+              });
       int reads = 0;
       for (; writes.isAlive(); reads++) {
         reader.ask("GET", "other");

@@ -59,11 +59,10 @@ public final class ConversationRecorder {
     List<Conversation> all = new ArrayList<>();
     for (Conversation each : written) {
       List<List<String>> commands = new ArrayList<>(each.commands());
-      commands.removeIf(
-          command -> {
-            String row = Conversation.rowOf(command);
-            return Conversation.row(row) != null && !rows.contains(row);
-          });
+      commands.removeIf(command -> {
+        String row = Conversation.rowOf(command);
+        return Conversation.row(row) != null && !rows.contains(row);
+      });
       if (!commands.isEmpty()) {
         Conversation known = new Conversation(each.name(), commands);
         all.addAll(List.of(known, known.inResp3()));

@@ -56,10 +56,9 @@ final class ScriptedConversations {
       if (head.contains(variable.getKey())) {
         texts =
             texts.stream()
-                .flatMap(
-                    each ->
-                        variable.getValue().stream()
-                            .map(value -> each.replace(variable.getKey(), value)))
+                .flatMap(each ->
+                    variable.getValue().stream()
+                        .map(value -> each.replace(variable.getKey(), value)))
                 .toList();
       }
     }

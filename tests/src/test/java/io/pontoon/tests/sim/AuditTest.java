@@ -85,11 +85,10 @@ class AuditTest extends Scenario {
         new TreeSet<>(NOT_AUDITED),
         rows()
             .filter(row -> !AuditedCommands.isAudited(row))
-            .filter(
-                row ->
-                    row.aclCategories().contains("dangerous")
-                        || row.has(CommandSpec.Flag.ADMIN)
-                        || row.title().matches(".*(FLUSH|KILL|DROP|PURGE|RESET).*"))
+            .filter(row ->
+                row.aclCategories().contains("dangerous")
+                    || row.has(CommandSpec.Flag.ADMIN)
+                    || row.title().matches(".*(FLUSH|KILL|DROP|PURGE|RESET).*"))
             .map(CommandSpec::title)
             .collect(Collectors.toCollection(TreeSet::new)),
         "give a destructive row the trait audited, or list it here");

@@ -60,10 +60,9 @@ final class EmptyFounderTest extends Scenario {
   private boolean allVote() {
     return world.nodes().stream().allMatch(node -> node.core() != null && node.core().isInMap())
         && node(1).core().map().groups().stream()
-            .allMatch(
-                group ->
-                    group.replicas().stream().filter(r -> r.role() == GroupInfo.Role.VOTER).count()
-                        == nodeCount);
+            .allMatch(group ->
+                group.replicas().stream().filter(r -> r.role() == GroupInfo.Role.VOTER).count()
+                    == nodeCount);
   }
 
   private void stop(SimNode node) {

@@ -57,14 +57,13 @@ final class InfoFieldsTest extends AlertConditions {
 
     assertTrue(fields.containsKey("tiering_reads"), fields::toString);
     Set<String> unlisted = new TreeSet<>();
-    fields.forEach(
-        (name, value) -> {
-          if (constants.containsKey(name)) {
-            assertEquals(constants.get(name), value, name);
-          } else if (measured.keySet().stream().noneMatch(listed -> matches(listed, name))) {
-            unlisted.add(name);
-          }
-        });
+    fields.forEach((name, value) -> {
+      if (constants.containsKey(name)) {
+        assertEquals(constants.get(name), value, name);
+      } else if (measured.keySet().stream().noneMatch(listed -> matches(listed, name))) {
+        unlisted.add(name);
+      }
+    });
     assertEquals(Set.of(), unlisted, "measure these fields, and list them in info.md");
     Set<String> literals = literalFields();
     literals.removeAll(constants.keySet());

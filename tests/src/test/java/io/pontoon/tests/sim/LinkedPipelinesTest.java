@@ -92,12 +92,11 @@ final class LinkedPipelinesTest extends Scenario {
             "TS.RANGE hour# - + LATEST", "[:10, +7], [:20, +2]",
             "TS.INFO raw#", "day99",
             "TS.INFO plain#", "totalSamples")
-        .forEach(
-            (reads, last) -> {
-              Cost cost = pipeline(reads);
-              assertFewRounds(plain, cost, last);
-              assertTrue(cost.entries() <= groups, reads + " needs no locks: " + cost);
-            });
+        .forEach((reads, last) -> {
+          Cost cost = pipeline(reads);
+          assertFewRounds(plain, cost, last);
+          assertTrue(cost.entries() <= groups, reads + " needs no locks: " + cost);
+        });
     assertFewRounds(
         plain, pipeline("TS.GET day# LATEST; TS.ADD raw# 22 0 ON_DUPLICATE LAST"), ":22");
     pipeline("DEL hour#");

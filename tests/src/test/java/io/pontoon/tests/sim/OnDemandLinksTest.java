@@ -91,13 +91,12 @@ final class OnDemandLinksTest extends Scenario {
     List<Byte> kinds = new ArrayList<>();
     world
         .network()
-        .tapEnds(
-            (from, packet) -> {
-              if (from.other().processRun.process() == router(2)
-                  && (packet.kind() == Frame.MAP || packet.kind() == Frame.MAP_PATCH)) {
-                kinds.add(packet.kind());
-              }
-            });
+        .tapEnds((from, packet) -> {
+          if (from.other().processRun.process() == router(2)
+              && (packet.kind() == Frame.MAP || packet.kind() == Frame.MAP_PATCH)) {
+            kinds.add(packet.kind());
+          }
+        });
     int to = world.watch().map().group(GROUP).replicas().getLast().node();
     world.nemesis().request(new MapChange.ManualLead(GROUP, to));
     pass(2 * SECOND);

@@ -79,13 +79,12 @@ final class RoundTripsTest extends DistantScenario {
   /** Other clients keep changing the keys that are read. */
   private double fiftyBesideWriter() {
     SplittableRandom keys = new SplittableRandom(1);
-    return fifty(
-        call -> {
-          if (call % 25 == 0) {
-            ask(router(2), "SET " + random(keys.nextInt(100)) + " 1", null);
-          }
-          return "GET " + random(keys.nextInt(100));
-        });
+    return fifty(call -> {
+      if (call % 25 == 0) {
+        ask(router(2), "SET " + random(keys.nextInt(100)) + " 1", null);
+      }
+      return "GET " + random(keys.nextInt(100));
+    });
   }
 
   /** A key of either group. */

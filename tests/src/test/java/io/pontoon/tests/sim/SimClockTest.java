@@ -16,11 +16,10 @@ final class SimClockTest extends Scenario {
     start(1);
     SimClock clock = new SimClock(world, 1, 0, 0);
     SimThread slow = world.nodes().getFirst().processRun().thread("slow");
-    slow.execute(
-        () -> {
-          world.spend(SECOND);
-          assertTrue(clock.monotonicNanos() >= SECOND);
-        });
+    slow.execute(() -> {
+      world.spend(SECOND);
+      assertTrue(clock.monotonicNanos() >= SECOND);
+    });
     pass(100 * MILLI);
     long before = clock.monotonicNanos();
 

@@ -53,14 +53,13 @@ class StartOptionsTest extends Scenario {
     start(1);
 
     ClusterSettings settings = router(2).core().settings();
-    options.forEach(
-        (name, value) -> {
-          ConfigOption option = ConfigOption.find(name);
-          if (option != null && option.scope().isOfCluster()) {
-            assertEquals(Optional.of(value), settings.find(name), name);
-            assertFalse(settings.isFoundingDefault(name), name);
-          }
-        });
+    options.forEach((name, value) -> {
+      ConfigOption option = ConfigOption.find(name);
+      if (option != null && option.scope().isOfCluster()) {
+        assertEquals(Optional.of(value), settings.find(name), name);
+        assertFalse(settings.isFoundingDefault(name), name);
+      }
+    });
     checkHas("CONFIG GET search-default-dialect", "3");
     checkHas("CONFIG GET maxclients", "77");
     checkHas("INFO options", "hz");

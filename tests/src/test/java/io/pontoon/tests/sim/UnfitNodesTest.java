@@ -58,9 +58,8 @@ final class UnfitNodesTest extends Scenario {
 
   private List<Long> terms() {
     return IntStream.rangeClosed(0, 3)
-        .mapToObj(
-            group ->
-                leader(group).core().lanes().of(group).replicas().find(group).softState().term())
+        .mapToObj(group ->
+            leader(group).core().lanes().of(group).replicas().find(group).softState().term())
         .toList();
   }
 

@@ -125,12 +125,11 @@ final class VerdictTest extends AlertConditions {
         .core()
         .metrics()
         .table()
-        .each(
-            (name, label, value) -> {
-              if (name == MetricName.HEALTH_LEVEL || name == MetricName.HEALTH_PROBLEM) {
-                values.put(label, value);
-              }
-            });
+        .each((name, label, value) -> {
+          if (name == MetricName.HEALTH_LEVEL || name == MetricName.HEALTH_PROBLEM) {
+            values.put(label, value);
+          }
+        });
     return values;
   }
 

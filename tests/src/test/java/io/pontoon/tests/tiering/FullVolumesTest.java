@@ -118,11 +118,10 @@ final class FullVolumesTest {
 
   private void startNodes() {
     limits.entrySet().stream()
-        .map(
-            node ->
-                CompletableFuture.runAsync(
-                    () -> cluster.restart(node.getKey(), node.getValue()::command),
-                    Thread::startVirtualThread))
+        .map(node ->
+            CompletableFuture.runAsync(
+                () -> cluster.restart(node.getKey(), node.getValue()::command),
+                Thread::startVirtualThread))
         .toList()
         .forEach(CompletableFuture::join);
   }

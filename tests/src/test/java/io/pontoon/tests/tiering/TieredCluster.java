@@ -79,14 +79,10 @@ final class TieredCluster implements AutoCloseable {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       NODES.stream()
           .filter(node -> !cluster.alive(node))
-          .forEach(
-              node ->
-                  starts.add(
-                      threads.submit(
-                          () ->
-                              start(
-                                  node,
-                                  Stream.ofNullable(flags.get(node)).toArray(String[]::new)))));
+          .forEach(node ->
+              starts.add(
+                  threads.submit(() ->
+                      start(node, Stream.ofNullable(flags.get(node)).toArray(String[]::new)))));
       if (!cluster.alive(TestCluster.router())) {
         starts.add(threads.submit(() -> cluster.restart(TestCluster.router())));
       }

@@ -65,18 +65,16 @@ final class BackupAndRestoreTest {
     try (RespConnection client = cluster.connect();
         CuttingProxy proxy = new CuttingProxy(cluster.port())) {
       client.call("MSET", "a", "1", "b", "2", "c", "3");
-      proxy.beforeForwarding(
-          text -> {
-            Matcher read = READ.matcher(text);
-            if (read.find() && backups.add(read.group(1)) && backups.size() == 1) {
-              client.call("BACKUP", "END", read.group(1));
-              Await.until(
-                  "the snapshot is gone",
-                  Await.PATIENCE,
-                  () ->
-                      client.call("BACKUP", "READ", read.group(1), read.group(2), "-1").isError());
-            }
-          });
+      proxy.beforeForwarding(text -> {
+        Matcher read = READ.matcher(text);
+        if (read.find() && backups.add(read.group(1)) && backups.size() == 1) {
+          client.call("BACKUP", "END", read.group(1));
+          Await.until(
+              "the snapshot is gone",
+              Await.PATIENCE,
+              () -> client.call("BACKUP", "READ", read.group(1), read.group(2), "-1").isError());
+        }
+      });
       assertEquals(3, new BackupFile(at(proxy.port()), file).save().keys());
     }
     assertEquals(2, backups.size());

@@ -70,10 +70,9 @@ final class Contents {
     names.addAll(actual.values.keySet());
     names.forEach(name -> assertEquals(expected.values.get(name), actual.values.get(name), name));
     assertEquals(expected.deadlines.keySet(), actual.deadlines.keySet(), "what expires");
-    expected.deadlines.forEach(
-        (name, deadline) ->
-            assertEquals(
-                (double) deadline, actual.deadlines.get(name), (double) TOLERANCE_MILLIS, name));
+    expected.deadlines.forEach((name, deadline) ->
+        assertEquals(
+            (double) deadline, actual.deadlines.get(name), (double) TOLERANCE_MILLIS, name));
   }
 
   private void read(RespConnection server, String name, String key) {

@@ -58,31 +58,30 @@ public final class CuttingProxy implements AutoCloseable {
     sockets.add(from);
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              byte[] buffer = new byte[8192];
-              try (from;
-                  into) {
-                into.setTcpNoDelay(true);
-                InputStream in = from.getInputStream();
-                for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
-                  if (observer != null) {
-                    observer.accept(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
-                  }
-                  if (cutAfter.addAndGet(-count) < 0) {
-                    cutAfter.set(Long.MAX_VALUE);
-                    into.getOutputStream().write(buffer, 0, count / 2);
-                    cut();
-                  } else if (!stalled.contains(from)) {
-                    into.getOutputStream().write(buffer, 0, count);
-                  }
-                }
-              } catch (IOException e) {
-                // The connection was cut.
-              } finally {
-                sockets.remove(from);
+        .start(() -> {
+          byte[] buffer = new byte[8192];
+          try (from;
+              into) {
+            into.setTcpNoDelay(true);
+            InputStream in = from.getInputStream();
+            for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+              if (observer != null) {
+                observer.accept(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
               }
-            });
+              if (cutAfter.addAndGet(-count) < 0) {
+                cutAfter.set(Long.MAX_VALUE);
+                into.getOutputStream().write(buffer, 0, count / 2);
+                cut();
+              } else if (!stalled.contains(from)) {
+                into.getOutputStream().write(buffer, 0, count);
+              }
+            }
+          } catch (IOException e) {
+            // The connection was cut.
+          } finally {
+            sockets.remove(from);
+          }
+        });
   }
 
   /** The observer gets the bytes of each read, in either direction, before they are sent on. */

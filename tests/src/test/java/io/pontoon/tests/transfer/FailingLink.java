@@ -88,9 +88,8 @@ final class FailingLink implements Closeable {
     Predicate<String> isStep = text -> counted.test(text) && !isCounted.getAndSet(true);
     Thread.ofVirtual().start(() -> copy(client, server, isStep, text -> text));
     Thread.ofVirtual()
-        .start(
-            () ->
-                copy(server, client, _ -> isCounted.getAndSet(false), text -> replies.apply(text)));
+        .start(() ->
+            copy(server, client, _ -> isCounted.getAndSet(false), text -> replies.apply(text)));
   }
 
   private void copy(Socket from, Socket to, Predicate<String> isStep, UnaryOperator<String> edit) {

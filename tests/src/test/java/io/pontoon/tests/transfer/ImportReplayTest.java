@@ -187,12 +187,11 @@ class ImportReplayTest {
         running.await(SAFE);
         call(redis, "VADD", "v", "VALUES", "2", "0", "1", "e", "NOQUANT");
         CompletableFuture<Void> writer =
-            CompletableFuture.runAsync(
-                () -> {
-                  for (int i = 1; isWriting.get(); i++) {
-                    call(redis, "VADD", "v", "VALUES", "2", "1", "" + i, "e", "NOQUANT");
-                  }
-                });
+            CompletableFuture.runAsync(() -> {
+              for (int i = 1; isWriting.get(); i++) {
+                call(redis, "VADD", "v", "VALUES", "2", "1", "" + i, "e", "NOQUANT");
+              }
+            });
         boolean succeeds = running.stop();
         isWriting.set(false);
         writer.join();

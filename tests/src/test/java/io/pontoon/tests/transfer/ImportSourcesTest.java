@@ -87,11 +87,10 @@ class ImportSourcesTest {
         assertFalse(running.output().contains("starting over"), running::output);
 
         call(redis, "CONFIG", "SET", "repl-backlog-size", "16384");
-        proxy.downDuring(
-            () -> {
-              call(redis, "DEL", "{0}list");
-              writer.await(1500);
-            });
+        proxy.downDuring(() -> {
+          call(redis, "DEL", "{0}list");
+          writer.await(1500);
+        });
         running.await("starting over");
         call(redis, "CONFIG", "SET", "repl-backlog-size", "10mb");
         running.awaitNext("; 0 bytes behind");
@@ -147,13 +146,12 @@ class ImportSourcesTest {
         cluster.migrate(1, cluster.node(0));
         cluster.migrate(2, cluster.node(2));
         running.await("safe to switch");
-        proxy.downDuring(
-            () -> {
-              cluster.migrate(3, cluster.node(1));
-              cluster.migrate(3, cluster.node(2));
-              cluster.migrate(4, cluster.node(0));
-              writer.await(300);
-            });
+        proxy.downDuring(() -> {
+          cluster.migrate(3, cluster.node(1));
+          cluster.migrate(3, cluster.node(2));
+          cluster.migrate(4, cluster.node(0));
+          writer.await(300);
+        });
         cluster.failOver();
         call(cluster.node(0), "FLUSHALL");
         cluster.migrate(0, cluster.add());

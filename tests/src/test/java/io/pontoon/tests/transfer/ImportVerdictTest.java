@@ -137,12 +137,11 @@ class ImportVerdictTest {
     try (CuttingProxy proxy = new CuttingProxy(redis.port())) {
       Process process = launcher.start(output, arguments(proxy.port()));
       awaitOutput(SAFE);
-      proxy.downDuring(
-          () -> {
-            call(redis, "SET", "missing", "1");
-            process.destroy();
-            process.onExit().join();
-          });
+      proxy.downDuring(() -> {
+        call(redis, "SET", "missing", "1");
+        process.destroy();
+        process.onExit().join();
+      });
       assertEquals(1, process.waitFor());
       awaitOutput("stopped without the source's last writes");
     }
@@ -444,12 +443,11 @@ class ImportVerdictTest {
     try (CuttingProxy proxy = new CuttingProxy(redis.port())) {
       Process process = launcher.start(output, arguments(proxy.port()));
       awaitOutput(SAFE);
-      proxy.downDuring(
-          () -> {
-            redis.kill();
-            redis.start();
-            call(redis, "SET", "new", "1");
-          });
+      proxy.downDuring(() -> {
+        redis.kill();
+        redis.start();
+        call(redis, "SET", "new", "1");
+      });
       assertEquals(1, process.waitFor());
     }
     assertEquals(2, call(pontoon, "EXISTS", "a", "b", "new").number());

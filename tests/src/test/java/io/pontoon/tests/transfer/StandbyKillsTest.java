@@ -279,11 +279,10 @@ class StandbyKillsTest {
     for (int i = 0; i < 2; i++) {
       String tick = Integer.toString(++ticks);
       ask(source, 2, "SET tick " + tick);
-      await(
-          () -> {
-            checkCut();
-            return supervise() && tick.equals(ask(standby, 2, "GET tick").text()) && follows();
-          });
+      await(() -> {
+        checkCut();
+        return supervise() && tick.equals(ask(standby, 2, "GET tick").text()) && follows();
+      });
     }
     assertEquals(keys(source), keys(standby), step);
   }

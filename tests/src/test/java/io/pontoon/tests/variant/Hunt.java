@@ -89,13 +89,12 @@ final class Hunt {
     SortedMap<Long, String> seen = new ConcurrentSkipListMap<>();
     LongStream.rangeClosed(1, variant.seeds())
         .parallel()
-        .forEach(
-            seed -> {
-              String failure = run(simulation, variant, seed);
-              if (failure != null) {
-                seen.put(seed, failure);
-              }
-            });
+        .forEach(seed -> {
+          String failure = run(simulation, variant, seed);
+          if (failure != null) {
+            seen.put(seed, failure);
+          }
+        });
     return seen;
   }
 

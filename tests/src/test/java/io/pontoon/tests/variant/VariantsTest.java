@@ -376,19 +376,17 @@ class VariantsTest {
     Stream.of(ClusterVariants.ALL, SlotVariants.ALL, TransactionVariants.ALL)
         .flatMap(variants -> inTurn(variants).stream())
         .parallel()
-        .forEach(
-            variant ->
-                assertNull(Simulation.run(1, variant.faults(), variant.seconds()), variant.name()));
+        .forEach(variant ->
+            assertNull(Simulation.run(1, variant.faults(), variant.seconds()), variant.name()));
     inTurn(ReadVariants.ALL).stream()
         .parallel()
-        .forEach(
-            variant -> {
-              for (long seed = 1; seed <= 3; seed++) {
-                assertNull(
-                    LevelledSimulation.run(seed, variant.faults(), variant.seconds()),
-                    variant.name() + ", seed " + seed);
-              }
-            });
+        .forEach(variant -> {
+          for (long seed = 1; seed <= 3; seed++) {
+            assertNull(
+                LevelledSimulation.run(seed, variant.faults(), variant.seconds()),
+                variant.name() + ", seed " + seed);
+          }
+        });
   }
 
   @Test

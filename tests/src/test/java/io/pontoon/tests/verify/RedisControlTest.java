@@ -103,12 +103,11 @@ class RedisControlTest {
           SOON,
           () -> replies(replica, "INFO", "replication").contains("master_link_status:up"));
       Findings findings =
-          run(
-              () -> {
-                first.kill();
-                replies(replica, "REPLICAOF", "NO", "ONE");
-                address.set(at(replica));
-              });
+          run(() -> {
+            first.kill();
+            replies(replica, "REPLICAOF", "NO", "ONE");
+            address.set(at(replica));
+          });
       LOG.info(
           "redis-server and its replica: {} acknowledged, lost {}, stale {}, duplicated {}",
           findings.acknowledged(),

@@ -75,9 +75,8 @@ public final class BackupOptions {
     options.put(RedisVersion.OPTION, ClusterSettings.DEFAULTS.text(RedisVersion.OPTION));
     Stream.concat(
             ofRouter.values().stream()
-                .filter(
-                    value ->
-                        ofGroups.revision() == 0 || !isOfGroups(value) || isNewToGroups(value)),
+                .filter(value ->
+                    ofGroups.revision() == 0 || !isOfGroups(value) || isNewToGroups(value)),
             ofGroups.values().stream())
         .filter(value -> isCarried(value.name()))
         .forEach(value -> options.put(value.name(), value.text()));

@@ -93,9 +93,8 @@ record Plan(
   boolean reorders() {
     return stages.stream()
         .map(Stage::barrier)
-        .anyMatch(
-            barrier ->
-                barrier instanceof Group
-                    || (barrier instanceof Arrange arrange && !arrange.order().keys().isEmpty()));
+        .anyMatch(barrier ->
+            barrier instanceof Group
+                || (barrier instanceof Arrange arrange && !arrange.order().keys().isEmpty()));
   }
 }

@@ -253,14 +253,11 @@ final class Planner {
   private int addNormalized(String name) {
     readsKeys = true;
     normalized.set(width);
-    return addLoad(
-        match ->
-            match.value(name) instanceof String text
-                ? Value.of(
-                    query.repliesAsRedis8()
-                        ? ByteStrings.folded(text)
-                        : ByteStrings.lowerCase(text))
-                : null);
+    return addLoad(match ->
+        match.value(name) instanceof String text
+            ? Value.of(
+                query.repliesAsRedis8() ? ByteStrings.folded(text) : ByteStrings.lowerCase(text))
+            : null);
   }
 
   /**
@@ -278,13 +275,10 @@ final class Planner {
       return addField(path);
     }
     readsKeys = true;
-    return addLoad(
-        match -> {
-          String text = match.load(path);
-          return text != null && text.startsWith("[")
-              ? Value.of(text)
-              : Values.from(match.value(path));
-        });
+    return addLoad(match -> {
+      String text = match.load(path);
+      return text != null && text.startsWith("[") ? Value.of(text) : Values.from(match.value(path));
+    });
   }
 
   private int addField(String path) {
@@ -292,12 +286,11 @@ final class Planner {
     if (!loadsArrays) {
       return addLoad(match -> Values.from(match.value(path)));
     }
-    return addLoad(
-        match -> {
-          Value first = Objects.requireNonNullElse(Values.from(match.value(path)), Values.NULL);
-          String json = match.load(path);
-          return json == null ? null : new Value.Matches(first, json);
-        });
+    return addLoad(match -> {
+      Value first = Objects.requireNonNullElse(Values.from(match.value(path)), Values.NULL);
+      String json = match.load(path);
+      return json == null ? null : new Value.Matches(first, json);
+    });
   }
 
   private int addLoad(Function<Match, @Nullable Value> reader) {
@@ -330,12 +323,10 @@ final class Planner {
 
   private Value allFields(Match match) {
     List<Value> namesAndValues = new ArrayList<>();
-    match.loadAll(
-        (name, value) -> {
-          namesAndValues.add(Value.of(name));
-          namesAndValues.add(
-              query.expands() ? new Value.Matches(Values.NULL, value) : Value.of(value));
-        });
+    match.loadAll((name, value) -> {
+      namesAndValues.add(Value.of(name));
+      namesAndValues.add(query.expands() ? new Value.Matches(Values.NULL, value) : Value.of(value));
+    });
     return new Value.Array(namesAndValues);
   }
 

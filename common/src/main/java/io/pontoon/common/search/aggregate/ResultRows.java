@@ -116,14 +116,13 @@ public final class ResultRows {
    */
   long beginRow(Row row, MemoryAccount memory) {
     List<Value> items = new ArrayList<>();
-    columns.forEach(
-        (name, column) -> {
-          Value value = row.get(column);
-          if (value != null) {
-            items.add(Value.of(name));
-            items.add(value);
-          }
-        });
+    columns.forEach((name, column) -> {
+      Value value = row.get(column);
+      if (value != null) {
+        items.add(Value.of(name));
+        items.add(value);
+      }
+    });
     List<Value> fields = Values.items(allFieldsColumn < 0 ? null : row.get(allFieldsColumn));
     for (int i = 0; i < fields.size(); i += 2) {
       Integer column = columns.get(Values.text(fields.get(i)));

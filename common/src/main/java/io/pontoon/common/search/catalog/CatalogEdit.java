@@ -74,10 +74,9 @@ public sealed interface CatalogEdit {
     public void apply(List<IndexEntry> indexes, List<WordList> lists) {
       for (IndexEntry index : indexes) {
         if (index.id() == id) {
-          lists.removeIf(
-              list ->
-                  list.kind() != WordList.Kind.DICTIONARY
-                      && index.isNamed(list.keyspace(), list.name()));
+          lists.removeIf(list ->
+              list.kind() != WordList.Kind.DICTIONARY
+                  && index.isNamed(list.keyspace(), list.name()));
         }
       }
       indexes.removeIf(index -> index.id() == id);

@@ -36,13 +36,12 @@ public final class CatalogPatch {
 
     after
         .spans()
-        .forEach(
-            (name, span) -> {
-              SearchCatalog.Span earlier = before.spans().get(name);
-              if (earlier != null) {
-                patch.copyCommon(earlier, span);
-              }
-            });
+        .forEach((name, span) -> {
+          SearchCatalog.Span earlier = before.spans().get(name);
+          if (earlier != null) {
+            patch.copyCommon(earlier, span);
+          }
+        });
     patch.copy(-1, after.bytes().length, 0);
     return patch.out.toBytes();
   }

@@ -135,11 +135,10 @@ public record SearchCatalog(
   public Encoded encoded() {
     ByteWriter to = new ByteWriter((int) bytes() + 1024);
     to.extend(SearchKey.HEADER);
-    settings.forEach(
-        (name, value) -> {
-          to.putText(name);
-          to.putText(value);
-        });
+    settings.forEach((name, value) -> {
+      to.putText(name);
+      to.putText(value);
+    });
     ByteBuffer.wrap(to.array()).putLong(revision).putInt(to.length() - SearchKey.HEADER);
     Map<Object, Span> spans = new LinkedHashMap<>();
     for (IndexEntry index : indexes) {
@@ -235,10 +234,9 @@ public record SearchCatalog(
   /** The TEMPORARY indexes that expire before this time. */
   public List<IndexEntry> expiredAt(long unixMillis) {
     return lists.stream()
-        .filter(
-            list ->
-                list.kind() == WordList.Kind.EXPIRY
-                    && list.words().after("").anyMatch(time -> Long.parseLong(time) < unixMillis))
+        .filter(list ->
+            list.kind() == WordList.Kind.EXPIRY
+                && list.words().after("").anyMatch(time -> Long.parseLong(time) < unixMillis))
         .flatMap(list -> Stream.ofNullable(named(list.keyspace(), list.name())))
         .toList();
   }

@@ -79,17 +79,16 @@ public final class Clause {
   /** Restricts this clause and all below it to text fields. */
   void restrict(BitSet allowed) {
     BitSet[] last = {allowed, allowed};
-    visit(
-        clause -> {
-          // Siblings share one set of fields, so that a long query does not copy it for each term.
-          BitSet before = clause.fields;
-          if (before != null && !before.equals(last[0])) {
-            last[0] = before;
-            last[1] = (BitSet) before.clone();
-            last[1].and(allowed);
-          }
-          clause.fields = before == null ? allowed : last[1];
-        });
+    visit(clause -> {
+      // Siblings share one set of fields, so that a long query does not copy it for each term.
+      BitSet before = clause.fields;
+      if (before != null && !before.equals(last[0])) {
+        last[0] = before;
+        last[1] = (BitSet) before.clone();
+        last[1].and(allowed);
+      }
+      clause.fields = before == null ? allowed : last[1];
+    });
   }
 
   /**

@@ -305,13 +305,12 @@ public final class QueryOptions {
     if (knn != null) {
       distances.add(knn);
     }
-    root.visit(
-        clause -> {
-          if (clause.operator instanceof Operator.VectorRange range
-              && range.vector().yieldsDistance()) {
-            distances.add(range.vector());
-          }
-        });
+    root.visit(clause -> {
+      if (clause.operator instanceof Operator.VectorRange range
+          && range.vector().yieldsDistance()) {
+        distances.add(range.vector());
+      }
+    });
     List<String> names = new ArrayList<>();
     for (VectorClause vector : distances) {
       String name = vector.distanceName();

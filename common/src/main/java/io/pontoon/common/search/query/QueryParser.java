@@ -74,15 +74,14 @@ final class QueryParser {
     VectorClause nearest = fields.knn();
     if (lexer.accept("=>")) {
       double own = filter.weight;
-      attributes(
-          (name, value) -> {
-            if (name.equalsIgnoreCase("weight")) {
-              apply(filter, name, value);
-              filter.weight *= own;
-            } else {
-              nearest.set(name, value);
-            }
-          });
+      attributes((name, value) -> {
+        if (name.equalsIgnoreCase("weight")) {
+          apply(filter, name, value);
+          filter.weight *= own;
+        } else {
+          nearest.set(name, value);
+        }
+      });
     }
     return nearest;
   }

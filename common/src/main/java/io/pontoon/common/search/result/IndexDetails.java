@@ -68,19 +68,17 @@ public record IndexDetails(Map<String, Long> bytes, Map<String, OfField> fields)
 
   void write(ByteWriter out) {
     out.putVarint(bytes.size());
-    bytes.forEach(
-        (name, size) -> {
-          out.putText(name);
-          out.putVarint(size);
-        });
-    fields.forEach(
-        (name, field) -> {
-          out.putText(name);
-          out.putVarint(field.vectorBytes);
-          out.putVarint(field.failures);
-          out.putText(field.lastError);
-          out.putText(field.lastErrorKey);
-        });
+    bytes.forEach((name, size) -> {
+      out.putText(name);
+      out.putVarint(size);
+    });
+    fields.forEach((name, field) -> {
+      out.putText(name);
+      out.putVarint(field.vectorBytes);
+      out.putVarint(field.failures);
+      out.putText(field.lastError);
+      out.putText(field.lastErrorKey);
+    });
   }
 
   IndexDetails plus(IndexDetails other) {
@@ -94,13 +92,12 @@ public record IndexDetails(Map<String, Long> bytes, Map<String, OfField> fields)
   IndexDetails share(double ofBytes, double ofFailures) {
     IndexDetails part = new IndexDetails(new TreeMap<>(bytes), new TreeMap<>(fields));
     part.bytes.replaceAll((_, size) -> Math.round(ofBytes * size));
-    part.fields.replaceAll(
-        (_, field) ->
-            new OfField(
-                Math.round(ofBytes * field.vectorBytes),
-                Math.round(ofFailures * field.failures),
-                field.lastError,
-                field.lastErrorKey));
+    part.fields.replaceAll((_, field) ->
+        new OfField(
+            Math.round(ofBytes * field.vectorBytes),
+            Math.round(ofFailures * field.failures),
+            field.lastError,
+            field.lastErrorKey));
     return part;
   }
 

@@ -34,11 +34,10 @@ public record RowContents(
     ByteWriter out = new ByteWriter(256);
     Row.writeOptional(payload, out);
     Row.writeOptional(explanation, out);
-    fields.forEach(
-        (name, value) -> {
-          ByteStrings.write(name, out);
-          Row.writeOptional(value, out);
-        });
+    fields.forEach((name, value) -> {
+      ByteStrings.write(name, out);
+      Row.writeOptional(value, out);
+    });
     return new String(out.array(), 0, out.length(), StandardCharsets.ISO_8859_1);
   }
 }

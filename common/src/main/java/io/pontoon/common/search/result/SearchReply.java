@@ -89,11 +89,10 @@ final class SearchReply {
       out.map(contents.fields().size());
       contents
           .fields()
-          .forEach(
-              (name, value) -> {
-                out.bulk(name);
-                field(request.returned().getOrDefault(name, name), value);
-              });
+          .forEach((name, value) -> {
+            out.bulk(name);
+            field(request.returned().getOrDefault(name, name), value);
+          });
     }
   }
 

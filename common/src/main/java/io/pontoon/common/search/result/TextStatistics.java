@@ -77,11 +77,10 @@ public final class TextStatistics {
     out.putVarint(documents);
     out.putVarint(length);
     out.putVarint(frequencies.size());
-    frequencies.forEach(
-        (term, count) -> {
-          ByteStrings.write(term, out);
-          out.putVarint(count);
-        });
+    frequencies.forEach((term, count) -> {
+      ByteStrings.write(term, out);
+      out.putVarint(count);
+    });
     for (NavigableSet<String> terms : expansions) {
       out.putVarint(terms.size());
       terms.forEach(term -> ByteStrings.write(term, out));

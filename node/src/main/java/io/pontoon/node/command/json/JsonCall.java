@@ -304,25 +304,24 @@ final class JsonCall {
    */
   void editEach(
       JsonPath path, Predicate<JsonNode> suits, String otherwise, Consumer<JsonNode> each) {
-    edit(
-        root -> {
-          if (!path.isLegacy()) {
-            replyForEach(path, root, suits, each);
-            return;
-          }
-          int start = reply.length();
-          path.forEach(
-              root,
-              match -> {
-                if (suits.test(match)) {
-                  reply.truncate(start);
-                  each.accept(match);
-                }
-              });
-          if (reply.length() == start) {
-            throw noPath(path, otherwise);
-          }
-        });
+    edit(root -> {
+      if (!path.isLegacy()) {
+        replyForEach(path, root, suits, each);
+        return;
+      }
+      int start = reply.length();
+      path.forEach(
+          root,
+          match -> {
+            if (suits.test(match)) {
+              reply.truncate(start);
+              each.accept(match);
+            }
+          });
+      if (reply.length() == start) {
+        throw noPath(path, otherwise);
+      }
+    });
   }
 
   /**
@@ -375,11 +374,10 @@ final class JsonCall {
   /** Writes a string whose length is not known in advance. */
   void bulk(Consumer<TextSink> content) {
     int start = reply.length();
-    content.accept(
-        (bytes, from, to) -> {
-          requireRoom(to - from);
-          reply.raw(bytes, from, to - from);
-        });
+    content.accept((bytes, from, to) -> {
+      requireRoom(to - from);
+      reply.raw(bytes, from, to - from);
+    });
     reply.endBulk(start);
   }
 }

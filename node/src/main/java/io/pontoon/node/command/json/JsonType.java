@@ -52,11 +52,10 @@ public final class JsonType implements ModuleDataType {
       return false;
     }
     value.beginString(length);
-    root.write(
-        (text, from, end) -> {
-          to.drain().run();
-          value.append(text, from, end - from);
-        });
+    root.write((text, from, end) -> {
+      to.drain().run();
+      value.append(text, from, end - from);
+    });
     value.end();
     return true;
   }

@@ -251,11 +251,10 @@ final class JsonWrites {
   private static void clear(JsonCall call) {
     call.atMost(2);
     JsonPath path = call.path(1);
-    call.edit(
-        root -> {
-          path.forEach(root, JsonWrites::clear);
-          call.reply.integer(root.countOverwritten());
-        });
+    call.edit(root -> {
+      path.forEach(root, JsonWrites::clear);
+      call.reply.integer(root.countOverwritten());
+    });
   }
 
   private static void clear(JsonNode value) {

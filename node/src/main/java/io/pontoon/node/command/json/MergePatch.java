@@ -37,19 +37,18 @@ final class MergePatch {
       target.edit().replace(new Parsed(withoutNulls(part), 0));
       return;
     }
-    part.forEachChild(
-        change -> {
-          JsonNode member = target.member(change.name());
-          boolean removes = change.kind() == JsonKind.NULL;
-          if (member != null && removes) {
-            member.edit().remove();
-          } else if (member != null) {
-            merge(member, change);
-          } else if (!removes) {
-            target.edit().addMember(change.name(), new Parsed(withoutNulls(change), 0));
-          }
-          return true;
-        });
+    part.forEachChild(change -> {
+      JsonNode member = target.member(change.name());
+      boolean removes = change.kind() == JsonKind.NULL;
+      if (member != null && removes) {
+        member.edit().remove();
+      } else if (member != null) {
+        merge(member, change);
+      } else if (!removes) {
+        target.edit().addMember(change.name(), new Parsed(withoutNulls(change), 0));
+      }
+      return true;
+    });
   }
 
   private Slice withoutNulls(JsonNode part) {
@@ -69,18 +68,17 @@ final class MergePatch {
     }
     out.putByte('{');
     int empty = out.length();
-    part.forEachChild(
-        member -> {
-          if (member.kind() != JsonKind.NULL) {
-            if (out.length() > empty) {
-              out.putByte(',');
-            }
-            member.name().appendTo(out);
-            out.putByte(':');
-            writeWithoutNulls(member, out);
-          }
-          return true;
-        });
+    part.forEachChild(member -> {
+      if (member.kind() != JsonKind.NULL) {
+        if (out.length() > empty) {
+          out.putByte(',');
+        }
+        member.name().appendTo(out);
+        out.putByte(':');
+        writeWithoutNulls(member, out);
+      }
+      return true;
+    });
     out.putByte('}');
   }
 }

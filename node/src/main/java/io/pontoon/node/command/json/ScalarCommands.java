@@ -44,17 +44,16 @@ final class ScalarCommands {
     Function<JsonNode, Slice> calculation =
         number -> operation.apply(number.text(), operand.get(), range(call, number));
     if (call.reply.resp3()) {
-      call.edit(
-          root -> {
-            call.replyForEach(
-                path,
-                root,
-                ScalarCommands::isNumeric,
-                match -> writeNumber(call, update(match, calculation)));
-            if (!call.repliesAsRedis8 && path.isLegacy() && root.countOverwritten() == 0) {
-              throw JsonCall.noPath(path, NO_NUMBER);
-            }
-          });
+      call.edit(root -> {
+        call.replyForEach(
+            path,
+            root,
+            ScalarCommands::isNumeric,
+            match -> writeNumber(call, update(match, calculation)));
+        if (!call.repliesAsRedis8 && path.isLegacy() && root.countOverwritten() == 0) {
+          throw JsonCall.noPath(path, NO_NUMBER);
+        }
+      });
     } else if (path.isLegacy()) {
       call.editEach(
           path,

@@ -118,11 +118,10 @@ final class SetOptions {
     Parsed document = parse(BsonDecoder.toText(call.argument(VALUE), call.budget));
     Slice[] first = {Slice.of("null")};
     JsonNode.of(document.text(), call.budget)
-        .forEachChild(
-            member -> {
-              first[0] = member.text();
-              return false;
-            });
+        .forEachChild(member -> {
+          first[0] = member.text();
+          return false;
+        });
     return parse(first[0]);
   }
 

@@ -39,11 +39,10 @@ final class KeySizes {
                 });
     x.reply.array(1 + 2 * counts.size());
     x.reply.integer(next);
-    counts.forEach(
-        (code, count) -> {
-          x.reply.integer(code);
-          x.reply.integer(count);
-        });
+    counts.forEach((code, count) -> {
+      x.reply.integer(code);
+      x.reply.integer(count);
+    });
   }
 
   private static @Nullable SizeClass classOf(Keyspace keys, long entry) {

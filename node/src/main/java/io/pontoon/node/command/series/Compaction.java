@@ -262,11 +262,10 @@ final class Compaction {
       x.reply.array(1 + 2 * changes.size());
     }
     own.run();
-    changes.forEach(
-        (destination, its) -> {
-          x.reply.bulk(destination);
-          x.reply.bulk(its.toBytes());
-        });
+    changes.forEach((destination, its) -> {
+      x.reply.bulk(destination);
+      x.reply.bulk(its.toBytes());
+    });
   }
 
   /** The internal command {@code series_compact destination source changes…}. */

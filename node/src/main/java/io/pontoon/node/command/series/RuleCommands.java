@@ -52,15 +52,14 @@ public final class RuleCommands {
     String name = SeriesNames.withoutDatabase(new SeriesCell(keyspace, entry).key());
     return Optional.ofNullable(new StoredSeries(keyspace, entry).last())
         .filter(last -> !Double.isInfinite(last.value()))
-        .map(
-            last ->
-                List.of(
-                    "TS.ADD",
-                    name,
-                    Long.toString(last.time()),
-                    DoubleText.of(last.value()),
-                    "ON_DUPLICATE",
-                    "FIRST"));
+        .map(last ->
+            List.of(
+                "TS.ADD",
+                name,
+                Long.toString(last.time()),
+                DoubleText.of(last.value()),
+                "ON_DUPLICATE",
+                "FIRST"));
   }
 
   /** Whether an entry is a series that names this key as its source. */

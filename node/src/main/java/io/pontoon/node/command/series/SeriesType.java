@@ -65,10 +65,9 @@ public final class SeriesType implements ModuleDataType {
     // a series cannot gain a rule while a pipeline has reserved its key.
     binder.bind("ts.createrule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     binder.bind("ts.deleterule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
-    SeriesReads.COMMANDS.forEach(
-        (name, read) ->
-            binder.bind(
-                name, guarded(x -> read.accept(new SeriesReads(x, SeriesCall.words(x), null)))));
+    SeriesReads.COMMANDS.forEach((name, read) ->
+        binder.bind(
+            name, guarded(x -> read.accept(new SeriesReads(x, SeriesCall.words(x), null)))));
     CommandTable table = CommandTable.standard();
     binder.bind(
         table.internal("series_links"),
@@ -125,12 +124,11 @@ public final class SeriesType implements ModuleDataType {
     dump.chunks = series.blockCount();
     ModuleOutput out = dump.write(to.writer());
     boolean fits =
-        series.forEachBlock(
-            (block, _) -> {
-              to.keyspace().effort().spend((long) STEPS_OF_DUMPING * block.size());
-              DumpedChunk.write(block, dump.options.isCompressed(), out);
-              return to.fits(CHUNK_HEAD_BYTES);
-            });
+        series.forEachBlock((block, _) -> {
+          to.keyspace().effort().spend((long) STEPS_OF_DUMPING * block.size());
+          DumpedChunk.write(block, dump.options.isCompressed(), out);
+          return to.fits(CHUNK_HEAD_BYTES);
+        });
     out.end();
     return fits;
   }

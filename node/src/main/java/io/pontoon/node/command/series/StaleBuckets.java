@@ -78,12 +78,11 @@ final class StaleBuckets {
   }
 
   void compute() {
-    buckets.forEach(
-        (start, bucket) -> {
-          if (bucket.surroundings != null) {
-            compaction.changed(rule, start, bucket.surroundings);
-          }
-        });
+    buckets.forEach((start, bucket) -> {
+      if (bucket.surroundings != null) {
+        compaction.changed(rule, start, bucket.surroundings);
+      }
+    });
     buckets.clear();
     current = Rule.NONE;
   }

@@ -186,19 +186,18 @@ public final class SetAlgebra {
     int[] members = {0};
     BulkIndex shown = kind == Kind.UNION ? new BulkIndex(x.keyspace, x.reply) : null;
     boolean isWhole =
-        algebra.visit(
-            (member, length) -> {
-              if (!x.result.fits(length)) {
-                members[0] = -1;
-                return false;
-              }
-              if (shown != null && !shown.add(member, length)) {
-                return true;
-              }
-              x.reply.bulk(member, 0, length);
-              members[0]++;
-              return true;
-            });
+        algebra.visit((member, length) -> {
+          if (!x.result.fits(length)) {
+            members[0] = -1;
+            return false;
+          }
+          if (shown != null && !shown.add(member, length)) {
+            return true;
+          }
+          x.reply.bulk(member, 0, length);
+          members[0]++;
+          return true;
+        });
     if (isWhole && members[0] >= 0) {
       int end = x.reply.length();
       x.reply.set(members[0]);
@@ -216,14 +215,13 @@ public final class SetAlgebra {
     GrowthLimit limit = x.settings().growth();
     long[] draft = {ABSENT};
     boolean isWhole =
-        algebra.visit(
-            (member, length) -> {
-              if (draft[0] == ABSENT) {
-                draft[0] = sets.draft(args.array(), args.offset(0), args.length(0), x.seed);
-              }
-              draft[0] = sets.add(draft[0], member, 0, length, x.seed);
-              return limit.mayAdd(x, 0);
-            });
+        algebra.visit((member, length) -> {
+          if (draft[0] == ABSENT) {
+            draft[0] = sets.draft(args.array(), args.offset(0), args.length(0), x.seed);
+          }
+          draft[0] = sets.add(draft[0], member, 0, length, x.seed);
+          return limit.mayAdd(x, 0);
+        });
     if (!isWhole || limit.excess() != null) {
       if (draft[0] != ABSENT) {
         x.keyspace.discard(draft[0], SET);

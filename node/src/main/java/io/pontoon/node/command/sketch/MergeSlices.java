@@ -39,19 +39,18 @@ final class MergeSlices {
 
   /** Wraps an internal command, which must add its own work to the log entry's budget. */
   private static CommandFunction checked(CommandFunction function) {
-    return Rejection.catching(
-        x -> {
-          long lookedAt = x.lookedAt();
-          try {
-            function.run(x);
-          } catch (ArithmeticException overflow) {
-            x.result.fail(CountMinCommands.OVERFLOW);
-          } catch (IllegalArgumentException | BufferUnderflowException | RdbException damaged) {
-            x.result.fail("ERR damaged arguments");
-          } finally {
-            x.work().addExcess(Work.of(0, x.lookedAt() - lookedAt));
-          }
-        });
+    return Rejection.catching(x -> {
+      long lookedAt = x.lookedAt();
+      try {
+        function.run(x);
+      } catch (ArithmeticException overflow) {
+        x.result.fail(CountMinCommands.OVERFLOW);
+      } catch (IllegalArgumentException | BufferUnderflowException | RdbException damaged) {
+        x.result.fail("ERR damaged arguments");
+      } finally {
+        x.work().addExcess(Work.of(0, x.lookedAt() - lookedAt));
+      }
+    });
   }
 
   private void read() {

@@ -227,11 +227,10 @@ public final class SortedSetAlgebra {
     for (int i = 0; i < others.size() && fits[0] && !isTooMuch; i++) {
       others
           .get(i)
-          .visit(
-              (score, member, length) -> {
-                fits[0] = !first.find(member, length) || theirs.add(member, length);
-                return fits[0];
-              });
+          .visit((score, member, length) -> {
+            fits[0] = !first.find(member, length) || theirs.add(member, length);
+            return fits[0];
+          });
     }
     exclusion = fits[0] ? theirs : null;
   }
@@ -294,14 +293,12 @@ public final class SortedSetAlgebra {
     for (int i = 0; i < visited && more[0]; i++) {
       sources
           .get(i)
-          .visit(
-              (score, member, length) -> {
-                double combined = kind == Kind.UNION ? score : combine(score, member, length);
-                more[0] =
-                    !isTooMuch
-                        && (Double.isNaN(combined) || visitor.visit(combined, member, length));
-                return more[0];
-              });
+          .visit((score, member, length) -> {
+            double combined = kind == Kind.UNION ? score : combine(score, member, length);
+            more[0] =
+                !isTooMuch && (Double.isNaN(combined) || visitor.visit(combined, member, length));
+            return more[0];
+          });
     }
     return !isTooMuch;
   }
@@ -342,11 +339,10 @@ public final class SortedSetAlgebra {
     }
     MemberScores scores = new MemberScores(algebra::aggregate);
     boolean isWhole =
-        algebra.visit(
-            (score, member, length) -> {
-              scores.add(score, member, 0, length);
-              return scores.heapBytes() <= x.limits.transientMax();
-            });
+        algebra.visit((score, member, length) -> {
+          scores.add(score, member, 0, length);
+          return scores.heapBytes() <= x.limits.transientMax();
+        });
     if (!isWhole) {
       return;
     }

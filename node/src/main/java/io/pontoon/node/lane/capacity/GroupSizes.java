@@ -325,13 +325,12 @@ public final class GroupSizes {
     }
     announcedAt = now;
     List<Size> sizes = new ArrayList<>();
-    groups.forEach(
-        (id, group) -> {
-          if (group.isLed) {
-            renew(group, group.localBytes, epoch);
-            sizes.add(new Size(id, group.localBytes, group.term));
-          }
-        });
+    groups.forEach((id, group) -> {
+      if (group.isLed) {
+        renew(group, group.localBytes, epoch);
+        sizes.add(new Size(id, group.localBytes, group.term));
+      }
+    });
     List<Size> relayed = relays ? relayed() : List.of();
     return sizes.isEmpty() && relayed.isEmpty() ? null : new Announcement(sizes, relayed, epoch);
   }

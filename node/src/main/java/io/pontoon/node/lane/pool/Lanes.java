@@ -152,26 +152,24 @@ public final class Lanes {
   /** Runs something for this group's replica, if there is one here, on its lane's thread. */
   private void onReplica(int group, BiConsumer<Lane, Replica> what) {
     Lane lane = of(group);
-    lane.call(
-        () -> {
-          Replica replica = lane.replicas().find(group);
-          if (replica != null) {
-            what.accept(lane, replica);
-          }
-        });
+    lane.call(() -> {
+      Replica replica = lane.replicas().find(group);
+      if (replica != null) {
+        what.accept(lane, replica);
+      }
+    });
   }
 
   /** Asks for the checksums of all groups that are led here. Any thread. */
   public void wantChecksums() {
     for (Lane lane : array) {
-      lane.call(
-          () -> {
-            for (int i = 0; i < lane.replicas().size(); i++) {
-              if (lane.replicas().at(i).leads()) {
-                lane.replicas().at(i).checksums().want();
-              }
-            }
-          });
+      lane.call(() -> {
+        for (int i = 0; i < lane.replicas().size(); i++) {
+          if (lane.replicas().at(i).leads()) {
+            lane.replicas().at(i).checksums().want();
+          }
+        }
+      });
     }
   }
 
@@ -301,26 +299,22 @@ public final class Lanes {
    */
   public void sendAll(byte kind, byte[] body) {
     LaneContext parts = array[0].parts();
-    array[0].call(
-        () ->
-            parts
-                .links()
-                .sendAll(
-                    () ->
-                        Frame.finish(
-                            Frame.begin(parts.allocator(), kind, body.length).writeBytes(body))));
+    array[0].call(() ->
+        parts
+            .links()
+            .sendAll(() ->
+                Frame.finish(Frame.begin(parts.allocator(), kind, body.length).writeBytes(body))));
   }
 
   /** Sends a frame to one node; it is lost when that one is unreachable or slow. Any thread. */
   public void send(int node, byte kind, byte[] body) {
     LaneContext parts = array[0].parts();
-    array[0].call(
-        () -> {
-          if (parts.links().isWritable(node)) {
-            ByteBuf frame = Frame.begin(parts.allocator(), kind, body.length);
-            parts.links().send(node, Frame.finish(frame.writeBytes(body)));
-          }
-        });
+    array[0].call(() -> {
+      if (parts.links().isWritable(node)) {
+        ByteBuf frame = Frame.begin(parts.allocator(), kind, body.length);
+        parts.links().send(node, Frame.finish(frame.writeBytes(body)));
+      }
+    });
   }
 
   /** Passes a frame's body from one group of this node to another; released there. Any thread. */
@@ -412,11 +406,10 @@ public final class Lanes {
   private void onEach(java.util.function.Consumer<Lane> work) {
     CountDownLatch done = new CountDownLatch(array.length);
     for (Lane lane : array) {
-      lane.call(
-          () -> {
-            work.accept(lane);
-            done.countDown();
-          });
+      lane.call(() -> {
+        work.accept(lane);
+        done.countDown();
+      });
     }
     try {
       done.await(1, TimeUnit.SECONDS);

@@ -36,15 +36,14 @@ final class TotalsCollector {
    */
   void count(List<Lane> lanes, int last, Runnable done) {
     Lane lane = lanes.get(last);
-    lane.call(
-        () -> {
-          count(lane);
-          if (last == 0) {
-            done.run();
-          } else {
-            count(lanes, last - 1, done);
-          }
-        });
+    lane.call(() -> {
+      count(lane);
+      if (last == 0) {
+        done.run();
+      } else {
+        count(lanes, last - 1, done);
+      }
+    });
   }
 
   private void count(Lane lane) {

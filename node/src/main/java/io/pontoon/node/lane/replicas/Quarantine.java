@@ -91,12 +91,11 @@ public final class Quarantine {
   /** Quarantines a replica whose data differs from its group's, for the reason {@code why}. */
   public void conflict(int group, int replica, String why) {
     boolean isNew =
-        update(
-            before -> {
-              Map<Integer, Held> more = new HashMap<>(before.byGroup());
-              more.put(group, new Held(group, replica, true));
-              return new State(before.all(), before.listedAt(), more);
-            });
+        update(before -> {
+          Map<Integer, Held> more = new HashMap<>(before.byGroup());
+          more.put(group, new Held(group, replica, true));
+          return new State(before.all(), before.listedAt(), more);
+        });
     if (isNew) {
       log.error(
           "group {}: replica {} stops serving: {}. Its files are kept for 'pontoon recover'; copy"

@@ -220,12 +220,11 @@ final class Evictor {
   private void dropLocked() {
     LockTable locks = transactions.locks();
     if (!locks.isIdle() && !locks.isEverythingHeld()) {
-      candidates.removeIf(
-          each -> {
-            byte[] key = new byte[keyspace.keyLength(each.entry())];
-            keyspace.readKey(each.entry(), key, 0);
-            return locks.isHeld(key, 0, key.length);
-          });
+      candidates.removeIf(each -> {
+        byte[] key = new byte[keyspace.keyLength(each.entry())];
+        keyspace.readKey(each.entry(), key, 0);
+        return locks.isHeld(key, 0, key.length);
+      });
     }
   }
 

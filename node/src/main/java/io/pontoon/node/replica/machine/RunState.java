@@ -176,16 +176,15 @@ public final class RunState {
       return;
     }
     int databases = lockTable.mayHaveOtherDatabases() ? Database.COUNT : 0;
-    lockTable.forEachKey(
-        key -> {
-          addLocked(key, 0, key.length);
-          // Before cluster version 9, reservations hash a key with its database prefix. A lock's
-          // name has no prefix, so add the key for every database.
-          for (int database = 0; database < databases; database++) {
-            byte[] name = Database.renamed(database, key, 0, key.length);
-            addLocked(name, 0, name.length);
-          }
-        });
+    lockTable.forEachKey(key -> {
+      addLocked(key, 0, key.length);
+      // Before cluster version 9, reservations hash a key with its database prefix. A lock's
+      // name has no prefix, so add the key for every database.
+      for (int database = 0; database < databases; database++) {
+        byte[] name = Database.renamed(database, key, 0, key.length);
+        addLocked(name, 0, name.length);
+      }
+    });
   }
 
   /**

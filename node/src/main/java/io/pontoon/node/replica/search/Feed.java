@@ -278,12 +278,11 @@ final class Feed {
     int slot = keyspace.rules().slot(name);
     long found = find(name, slot, now);
     int place = DocumentTable.place(source, slot);
-    index.update(
-        () ->
-            index
-                .index()
-                .beginUpdate(
-                    LiveIndex.bytes(key), place, keyspace, found, now, new Budget(Budget.SLICE)));
+    index.update(() ->
+        index
+            .index()
+            .beginUpdate(
+                LiveIndex.bytes(key), place, keyspace, found, now, new Budget(Budget.SLICE)));
   }
 
   private long find(byte[] name, int slot, long now) {

@@ -25,13 +25,12 @@ final class IndexGraphs {
       IndexEntry entry,
       Map<String, VectorIndex> fields,
       Runnable resumeWork) {
-    fields.forEach(
-        (field, index) -> {
-          if (files != null && index.options().hnsw()) {
-            keys.add(key(entry, field, index.options()));
-            graphs.add(new SavedGraph(files, keys.getLast(), index, resumeWork));
-          }
-        });
+    fields.forEach((field, index) -> {
+      if (files != null && index.options().hnsw()) {
+        keys.add(key(entry, field, index.options()));
+        graphs.add(new SavedGraph(files, keys.getLast(), index, resumeWork));
+      }
+    });
   }
 
   /**

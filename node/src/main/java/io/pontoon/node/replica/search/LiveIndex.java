@@ -440,11 +440,10 @@ final class LiveIndex {
       update(() -> index.composites().build(index.documents().end(), QueryTasks.budget()));
     }
     while (mayMaintain() && failure == null && slice.take(vectors.isEmpty() ? 1 : Slice.STEP)) {
-      update(
-          () -> {
-            graphs.loadOnce(this::groups);
-            needsMaintenance = index.maintain(QueryTasks.budget());
-          });
+      update(() -> {
+        graphs.loadOnce(this::groups);
+        needsMaintenance = index.maintain(QueryTasks.budget());
+      });
     }
   }
 

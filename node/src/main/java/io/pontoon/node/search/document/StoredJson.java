@@ -155,12 +155,11 @@ final class StoredJson implements StoredDocument {
     double[] numbers = new double[dimension];
     int[] count = {0};
     boolean numeric =
-        array.forEachChild(
-            element -> {
-              boolean isNumber = element.kind().isNumeric();
-              numbers[count[0]++] = isNumber ? JsonNumbers.toDouble(element.text()) : 0;
-              return isNumber;
-            });
+        array.forEachChild(element -> {
+          boolean isNumber = element.kind().isNumeric();
+          numbers[count[0]++] = isNumber ? JsonNumbers.toDouble(element.text()) : 0;
+          return isNumber;
+        });
     byte[] blob = numeric ? VectorType.valueOf(field.vector().type()).encode(numbers) : null;
     if (blob == null) {
       throw new SearchException(

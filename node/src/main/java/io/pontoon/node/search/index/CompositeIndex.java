@@ -67,16 +67,14 @@ public final class CompositeIndex {
   /** Call this before a document's fields change, and do the work that it returns afterwards. */
   Work update(int document, Deque<Work> todo) {
     long[] before = keys(document);
-    return Work.once(
-        () -> {
-          long[] after = keys(document);
-          if (!Arrays.equals(before, after)) {
-            todo.push(Work.forEach(after.length, i -> add(after[i], document)));
-            todo.push(
-                Work.forEach(
-                    before.length, i -> ordered.remove(before[i], other -> other < document)));
-          }
-        });
+    return Work.once(() -> {
+      long[] after = keys(document);
+      if (!Arrays.equals(before, after)) {
+        todo.push(Work.forEach(after.length, i -> add(after[i], document)));
+        todo.push(
+            Work.forEach(before.length, i -> ordered.remove(before[i], other -> other < document)));
+      }
+    });
   }
 
   private void add(long key, int document) {

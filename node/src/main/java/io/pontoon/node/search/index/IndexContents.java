@@ -253,12 +253,11 @@ public final class IndexContents implements AutoCloseable {
     updateBytes = 0;
     write(document, new ParsedDocument(List.of(), definition.language(), 0, List.of()));
     todo.add(
-        Work.once(
-            () -> {
-              deadlines.set(document, Long.MAX_VALUE, false);
-              documents.remove(document);
-              fit();
-            }));
+        Work.once(() -> {
+          deadlines.set(document, Long.MAX_VALUE, false);
+          documents.remove(document);
+          fit();
+        }));
   }
 
   /** A field's first value: a Double if the field is numeric, otherwise as the document has it. */
@@ -295,14 +294,13 @@ public final class IndexContents implements AutoCloseable {
     details.bytes().put(IndexDetails.OFFSETS, text.recordBytes());
     details.bytes().put(IndexDetails.WORDS, text.terms().textBytes());
     fields.forEach(field -> field.addBytes(details.bytes()));
-    vectors.forEach(
-        (name, index) ->
-            details
-                .fields()
-                .merge(
-                    name,
-                    new IndexDetails.OfField(index.bytes(), 0, "", ""),
-                    IndexDetails.OfField::plus));
+    vectors.forEach((name, index) ->
+        details
+            .fields()
+            .merge(
+                name,
+                new IndexDetails.OfField(index.bytes(), 0, "", ""),
+                IndexDetails.OfField::plus));
     return details;
   }
 

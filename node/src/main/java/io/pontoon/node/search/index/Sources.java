@@ -97,13 +97,12 @@ public final class Sources {
 
   private void mark(int source, int document, ObjIntConsumer<long[]> change) {
     int window = document >>> Window.SHIFT;
-    bitmaps.forEach(
-        (sources, windows) -> {
-          long[] bits = window < windows.size() ? windows.get(window) : null;
-          if (bits != null && sources.get(source)) {
-            change.accept(bits, document);
-          }
-        });
+    bitmaps.forEach((sources, windows) -> {
+      long[] bits = window < windows.size() ? windows.get(window) : null;
+      if (bits != null && sources.get(source)) {
+        change.accept(bits, document);
+      }
+    });
   }
 
   private Totals of(int source) {

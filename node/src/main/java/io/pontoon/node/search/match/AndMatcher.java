@@ -78,11 +78,10 @@ final class AndMatcher extends Matcher {
       if (!inOrder
           && (evaluation.scoring.query.repliesAsRedis8() || evaluation.scoring.usesSpread())) {
         scored.sort(
-            Comparator.comparingLong(
-                child ->
-                    child instanceof AndMatcher and && and.children.size() > 1
-                        ? 0
-                        : child.commonness()));
+            Comparator.comparingLong(child ->
+                child instanceof AndMatcher and && and.children.size() > 1
+                    ? 0
+                    : child.commonness()));
       }
     }
     return scored;

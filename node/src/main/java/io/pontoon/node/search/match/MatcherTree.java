@@ -138,17 +138,16 @@ final class MatcherTree {
   private void expand(Operator.Pattern pattern, @Nullable BitSet fields, List<Matcher> into) {
     int most = evaluation.scoring.query.expansionsMax();
     Iterator<String> texts = statistics.expansions(pattern.number()).iterator();
-    preparations.add(
-        () -> {
-          if (!texts.hasNext() || into.size() >= most) {
-            return true;
-          }
-          TermCounter.checkExpanded(++expanded);
-          size++;
-          into.add(term(pattern.tagField(), texts.next(), 1, fields));
-          evaluation.budget.spend(UNITS_OF_MATCHER);
-          return false;
-        });
+    preparations.add(() -> {
+      if (!texts.hasNext() || into.size() >= most) {
+        return true;
+      }
+      TermCounter.checkExpanded(++expanded);
+      size++;
+      into.add(term(pattern.tagField(), texts.next(), 1, fields));
+      evaluation.budget.spend(UNITS_OF_MATCHER);
+      return false;
+    });
   }
 
   private Matcher intersection(Clause clause, List<Matcher> children, int depth) {
@@ -174,11 +173,10 @@ final class MatcherTree {
 
   /** Schedules a range's estimate as a preparation step, because it takes two tree searches. */
   private Matcher estimated(Matcher range) {
-    preparations.add(
-        () -> {
-          evaluation.budget.spend(60);
-          return range.estimate() >= 0;
-        });
+    preparations.add(() -> {
+      evaluation.budget.spend(60);
+      return range.estimate() >= 0;
+    });
     return range;
   }
 
@@ -217,34 +215,30 @@ final class MatcherTree {
       return nothing();
     }
     ShapeMatcher matcher = new ShapeMatcher(evaluation, weight, shapes, condition);
-    preparations.add(
-        () -> {
-          int points = matcher.prepare();
-          size += points; // a point takes about as much heap as a matcher
-          shapePoints += points;
-          if (shapePoints > Shapes.POINTS_MAX) {
-            throw new SearchException(
-                "The shapes of a query are limited to "
-                    + Shapes.POINTS_MAX
-                    + " points; simplify them");
-          }
-          return true;
-        });
+    preparations.add(() -> {
+      int points = matcher.prepare();
+      size += points; // a point takes about as much heap as a matcher
+      shapePoints += points;
+      if (shapePoints > Shapes.POINTS_MAX) {
+        throw new SearchException(
+            "The shapes of a query are limited to " + Shapes.POINTS_MAX + " points; simplify them");
+      }
+      return true;
+    });
     return matcher;
   }
 
   private Matcher keys(Iterator<String> keys) {
     ListMatcher matcher = new ListMatcher(evaluation, 0);
-    preparations.add(
-        () -> {
-          byte[] key = ByteStrings.bytes(keys.next());
-          int document = contents.documents().find(key, visibility::sees);
-          if (document != Dictionary.ABSENT) {
-            matcher.members.add(document);
-          }
-          evaluation.budget.spend(30 + key.length / 16);
-          return !keys.hasNext();
-        });
+    preparations.add(() -> {
+      byte[] key = ByteStrings.bytes(keys.next());
+      int document = contents.documents().find(key, visibility::sees);
+      if (document != Dictionary.ABSENT) {
+        matcher.members.add(document);
+      }
+      evaluation.budget.spend(30 + key.length / 16);
+      return !keys.hasNext();
+    });
     return matcher;
   }
 
@@ -257,13 +251,12 @@ final class MatcherTree {
                 clause.radius(),
                 clause.epsilon(),
                 new Candidates(null, visibility::sees, false));
-    preparations.add(
-        () -> {
-          if (Matches.advance(search, evaluation.budget)) {
-            matcher.members = search.documents();
-          }
-          return search.done();
-        });
+    preparations.add(() -> {
+      if (Matches.advance(search, evaluation.budget)) {
+        matcher.members = search.documents();
+      }
+      return search.done();
+    });
     return matcher;
   }
 }

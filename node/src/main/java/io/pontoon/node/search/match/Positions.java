@@ -27,11 +27,10 @@ final class Positions {
   static Positions of(List<Matcher> matchers, int document, boolean separatesFields) {
     Positions positions = new Positions();
     for (Matcher matcher : matchers) {
-      matcher.visitTerms(
-          term ->
-              term.visitOccurrences(
-                  document,
-                  (position, field) -> positions.add(position + (separatesFields ? field : 0))));
+      matcher.visitTerms(term ->
+          term.visitOccurrences(
+              document,
+              (position, field) -> positions.add(position + (separatesFields ? field : 0))));
       matcher.evaluation.budget.spend(8 + 3L * positions.count);
       positions.endOperand();
     }

@@ -120,9 +120,8 @@ final class RowLoad {
       }
       request
           .returned()
-          .forEach(
-              (alias, source) ->
-                  fields.compute(alias, (_, old) -> source.equals(name) ? text : old));
+          .forEach((alias, source) ->
+              fields.compute(alias, (_, old) -> source.equals(name) ? text : old));
     }
   }
 
@@ -187,18 +186,16 @@ final class RowLoad {
     Map<String, Field> bySource = new LinkedHashMap<>();
     definition.fields().stream()
         .filter(field -> field.type() == FieldType.TEXT && isMarked(field))
-        .forEach(
-            field -> {
-              bySource.putIfAbsent(field.identifier(), field);
-              bySource.put(field.name(), field);
-            });
-    fields.forEach(
-        (name, value) -> {
-          Field field = bySource.get(request.returned().getOrDefault(name, name));
-          if (field != null && value != null) {
-            unmarked.add(Map.entry(name, field));
-          }
+        .forEach(field -> {
+          bySource.putIfAbsent(field.identifier(), field);
+          bySource.put(field.name(), field);
         });
+    fields.forEach((name, value) -> {
+      Field field = bySource.get(request.returned().getOrDefault(name, name));
+      if (field != null && value != null) {
+        unmarked.add(Map.entry(name, field));
+      }
+    });
   }
 
   private boolean isMarked(Field field) {

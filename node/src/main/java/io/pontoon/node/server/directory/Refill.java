@@ -144,13 +144,12 @@ public final class Refill {
     Lanes all = lanes;
     if (all != null) {
       all.all().forEach(lane -> QuarantineHalt.enforce(quarantine, lane));
-      thread.execute(
-          () -> {
-            save();
-            if (!ticking) {
-              tick();
-            }
-          });
+      thread.execute(() -> {
+        save();
+        if (!ticking) {
+          tick();
+        }
+      });
     }
   }
 

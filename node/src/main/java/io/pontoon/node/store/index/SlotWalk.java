@@ -206,14 +206,13 @@ public final class SlotWalk {
   /** The capacity of the cells of all tables. */
   public long tableBytes() {
     long[] bytes = {0};
-    forEachUsedPart(
-        part -> {
-          long end = KeyIndex.position(part + 1, 0);
-          for (long at = KeyIndex.position(part, 0); at < end; at = behindTable(at)) {
-            long table = index.table(part, at << 64 - KeyIndex.HASH_BITS);
-            bytes[0] += arena.capacity(BucketTable.cell(table));
-          }
-        });
+    forEachUsedPart(part -> {
+      long end = KeyIndex.position(part + 1, 0);
+      for (long at = KeyIndex.position(part, 0); at < end; at = behindTable(at)) {
+        long table = index.table(part, at << 64 - KeyIndex.HASH_BITS);
+        bytes[0] += arena.capacity(BucketTable.cell(table));
+      }
+    });
     return bytes[0];
   }
 

@@ -241,11 +241,10 @@ public final class JsonNode {
    */
   public void forEachChild(int announced, Consumer<JsonNode> visitor) {
     int[] left = {announced};
-    forEachChild(
-        child -> {
-          visitor.accept(child);
-          return left[0]-- > 0;
-        });
+    forEachChild(child -> {
+      visitor.accept(child);
+      return left[0]-- > 0;
+    });
     require(left[0] == 0, "a count is wrong");
   }
 

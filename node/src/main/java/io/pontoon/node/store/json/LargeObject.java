@@ -248,13 +248,12 @@ final class LargeObject {
    * may have pages too.
    */
   void free(Consumer<Slice> freed) {
-    visit(
-        (leaf, members) -> {
-          freed.accept(members);
-          pages.addLeafBytes(-members.bytes().length);
-          pages.free(leaf);
-          return true;
-        });
+    visit((leaf, members) -> {
+      freed.accept(members);
+      pages.addLeafBytes(-members.bytes().length);
+      pages.free(leaf);
+      return true;
+    });
     index.free(getInt(head, INDEX));
     pages.free(page);
   }

@@ -318,11 +318,9 @@ public final class NativeMemory {
             .toArray(java.lang.foreign.MemoryLayout[]::new);
     return descriptor
         .returnLayout()
-        .map(
-            layout ->
-                FunctionDescriptor.of(
-                    layout.byteSize() == 8 ? ValueLayout.JAVA_LONG : ValueLayout.JAVA_INT,
-                    arguments))
+        .map(layout ->
+            FunctionDescriptor.of(
+                layout.byteSize() == 8 ? ValueLayout.JAVA_LONG : ValueLayout.JAVA_INT, arguments))
         .orElseGet(() -> FunctionDescriptor.ofVoid(arguments));
   }
 }

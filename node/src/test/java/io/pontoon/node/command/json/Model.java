@@ -170,10 +170,8 @@ final class Model {
     }
     Map<String, Object> merged = target instanceof Map ? map(target) : new LinkedHashMap<>();
     map(patch)
-        .forEach(
-            (name, change) ->
-                merged.compute(
-                    name, (same, old) -> change.equals(NULL) ? null : merge(old, change)));
+        .forEach((name, change) ->
+            merged.compute(name, (same, old) -> change.equals(NULL) ? null : merge(old, change)));
     return merged;
   }
 }

@@ -47,10 +47,9 @@ final class GroupIndexesTest {
   private void start(List<String> arguments) {
     entries =
         IntStream.range(0, arguments.size())
-            .mapToObj(
-                i ->
-                    new IndexEntry(
-                        i, "", List.of((i + " " + arguments.get(i)).split(" ")), List.of(), 0))
+            .mapToObj(i ->
+                new IndexEntry(
+                    i, "", List.of((i + " " + arguments.get(i)).split(" ")), List.of(), 0))
             .toList();
     definitions.read(new SearchCatalog(1, new TreeMap<>(), entries).encode());
     lane = new LaneIndexes(usage, null);

@@ -143,11 +143,9 @@ public final class Restore {
     return pauses.stream()
         .filter(pause -> pause.contains(time))
         .findFirst()
-        .map(
-            pause ->
-                "%s is inside a pause, in which no points were taken, so writes before it may be missing: --at %s is the last point before it, and --at %s the first after it"
-                    .formatted(
-                        Times.shown(time), Times.shown(pause.from()), Times.shown(pause.to())))
+        .map(pause ->
+            "%s is inside a pause, in which no points were taken, so writes before it may be missing: --at %s is the last point before it, and --at %s the first after it"
+                .formatted(Times.shown(time), Times.shown(pause.from()), Times.shown(pause.to())))
         .orElse("");
   }
 
@@ -165,12 +163,11 @@ public final class Restore {
         Spool spool = new Spool(timeline, base, Spool.emptied(scratch, "base"), tier, progress);
         catalog
             .unusableByName()
-            .forEach(
-                (name, why) -> {
-                  if (base.name().time() < name.time() && name.time() <= logged) {
-                    noteFallback(name, why);
-                  }
-                });
+            .forEach((name, why) -> {
+              if (base.name().time() < name.time() && name.time() <= logged) {
+                noteFallback(name, why);
+              }
+            });
         return spool;
       } catch (IOException failed) {
         if (!ArchiveException.isUnreadable(failed) || base.name().time() > logged) {

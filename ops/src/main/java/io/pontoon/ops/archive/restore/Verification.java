@@ -98,11 +98,10 @@ public final class Verification {
     catalog.problems().forEach(failure -> add(ErrorText.of(failure)));
     catalog
         .foreign()
-        .forEach(
-            name ->
-                add(
-                    timeline.url(name)
-                        + " is foreign: no archiver has written it; move it out of the archive"));
+        .forEach(name ->
+            add(
+                timeline.url(name)
+                    + " is foreign: no archiver has written it; move it out of the archive"));
     if (!passes(null, catalog::checkHasBase)) {
       return;
     }

@@ -121,19 +121,17 @@ public final class ArchiverThreads {
     return Thread.ofPlatform()
         .daemon()
         .name("archiver task")
-        .uncaughtExceptionHandler(
-            (_, fault) ->
-                onEnd.accept(
-                    new Archiver.Ending(
-                        Archiver.Reason.FAILED,
-                        new IllegalStateException("the archiver has failed: " + fault, fault))))
-        .start(
-            () -> {
-              boolean stops = false;
-              while (!stops && of.ending() == null) {
-                stops = await(over, task.step());
-              }
-            });
+        .uncaughtExceptionHandler((_, fault) ->
+            onEnd.accept(
+                new Archiver.Ending(
+                    Archiver.Reason.FAILED,
+                    new IllegalStateException("the archiver has failed: " + fault, fault))))
+        .start(() -> {
+          boolean stops = false;
+          while (!stops && of.ending() == null) {
+            stops = await(over, task.step());
+          }
+        });
   }
 
   private void drain(Archiver current, boolean isStopped) {

@@ -129,13 +129,12 @@ final class CutExport {
     List<List<String>> commands = new ArrayList<>();
     if (features.has(FollowerProfile.ServerModule.TIMESERIES)) {
       Map<Integer, List<List<String>>> rules = rulesByDatabase();
-      rules.forEach(
-          (database, its) -> {
-            if (database != 0) {
-              commands.add(List.of("SELECT", database.toString()));
-            }
-            commands.addAll(its);
-          });
+      rules.forEach((database, its) -> {
+        if (database != 0) {
+          commands.add(List.of("SELECT", database.toString()));
+        }
+        commands.addAll(its);
+      });
       if (rules.keySet().stream().anyMatch(database -> database != 0)) {
         commands.add(List.of("SELECT", "0"));
       }
@@ -146,9 +145,8 @@ final class CutExport {
     }
     search.forEach(command -> commands.add(withScan(command)));
     return commands.stream()
-        .map(
-            words ->
-                words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
+        .map(words ->
+            words.stream().map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList())
         .toList();
   }
 

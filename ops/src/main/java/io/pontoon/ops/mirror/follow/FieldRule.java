@@ -44,11 +44,10 @@ final class FieldRule {
     if (set.size() > 2) {
       call.sendWords(set);
     }
-    byDeadline.forEach(
-        (deadline, fields) -> {
-          fields.addAll(0, Words.of("HPEXPIREAT", call.key(), deadline, "FIELDS", fields.size()));
-          call.sendWords(fields);
-        });
+    byDeadline.forEach((deadline, fields) -> {
+      fields.addAll(0, Words.of("HPEXPIREAT", call.key(), deadline, "FIELDS", fields.size()));
+      call.sendWords(fields);
+    });
     if (deleted.size() > 2) {
       call.sendWords(deleted);
     }

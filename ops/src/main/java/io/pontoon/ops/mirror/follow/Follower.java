@@ -348,15 +348,14 @@ public final class Follower implements MirrorState {
       state.finish();
     }
     String loss =
-        state.read(
-            () -> {
-              check.beforeCut(cut.time(), state.keys(), state.batch().mayHaveFlush());
-              if (!isReady) {
-                new CutExport(state, features).checkTypes();
-              }
-              return Objects.requireNonNullElse(
-                  new BatchWriter(state, features, sink, progress).write(), "");
-            });
+        state.read(() -> {
+          check.beforeCut(cut.time(), state.keys(), state.batch().mayHaveFlush());
+          if (!isReady) {
+            new CutExport(state, features).checkTypes();
+          }
+          return Objects.requireNonNullElse(
+              new BatchWriter(state, features, sink, progress).write(), "");
+        });
     state.batch().clear();
     if (loss.isEmpty()) {
       sink.commit();
@@ -395,11 +394,10 @@ public final class Follower implements MirrorState {
   @Override
   public long dump(RdbWriter to) throws IOException {
     to.about(Origin.FIELD, origin().text());
-    return export(
-        keys -> {
-          dumped.add(keys.searchDefinitions());
-          return keys.dump(to);
-        });
+    return export(keys -> {
+      dumped.add(keys.searchDefinitions());
+      return keys.dump(to);
+    });
   }
 
   @Override

@@ -69,11 +69,10 @@ final class FollowerFeatures {
 
   private static Stream<String> tokensAfter(int known, List<CommandSpec.Argument> arguments) {
     return arguments.stream()
-        .flatMap(
-            each ->
-                RdbTarget.releaseOf(each.since()) > known
-                    ? Stream.concat(Stream.of(each.token()), tokensAfter(-1, each.arguments()))
-                    : tokensAfter(known, each.arguments()))
+        .flatMap(each ->
+            RdbTarget.releaseOf(each.since()) > known
+                ? Stream.concat(Stream.of(each.token()), tokensAfter(-1, each.arguments()))
+                : tokensAfter(known, each.arguments()))
         .filter(token -> !token.isEmpty())
         .map(token -> token.toUpperCase(Locale.ROOT));
   }

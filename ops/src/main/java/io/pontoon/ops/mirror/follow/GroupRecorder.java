@@ -176,20 +176,19 @@ final class GroupRecorder implements CallRecorder {
 
   @Override
   public void fieldsExpired(byte[] name, List<byte[]> fields) {
-    uncounted(
-        () -> {
-          long entry = keyspace.find(name, 0, name.length, Long.MIN_VALUE);
-          // A repeated part may set these fields next, and the followers already have those values.
-          if (isRepeat || !isLarge(entry)) {
-            target().addWhole(name, 0, name.length);
-            return;
-          }
-          List<byte[]> words = Words.of("HDEL", BatchWriter.withoutDatabase(name));
-          words.addAll(fields);
-          RespWriter command = new RespWriter(128);
-          BatchWriter.encode(words, command);
-          target().addCommands(name, group, command, wholeBytes(entry));
-        });
+    uncounted(() -> {
+      long entry = keyspace.find(name, 0, name.length, Long.MIN_VALUE);
+      // A repeated part may set these fields next, and the followers already have those values.
+      if (isRepeat || !isLarge(entry)) {
+        target().addWhole(name, 0, name.length);
+        return;
+      }
+      List<byte[]> words = Words.of("HDEL", BatchWriter.withoutDatabase(name));
+      words.addAll(fields);
+      RespWriter command = new RespWriter(128);
+      BatchWriter.encode(words, command);
+      target().addCommands(name, group, command, wholeBytes(entry));
+    });
   }
 
   @Override

@@ -142,11 +142,10 @@ final class PendingRule implements CallRules.Rule {
     if (dropped.size() > 3) {
       call.sendWords(dropped);
     }
-    claims.forEach(
-        (its, words) -> {
-          words.addAll(Words.of("TIME", its.time, "RETRYCOUNT", its.count, "FORCE", "JUSTID"));
-          call.sendWords(words);
-        });
+    claims.forEach((its, words) -> {
+      words.addAll(Words.of("TIME", its.time, "RETRYCOUNT", its.count, "FORCE", "JUSTID"));
+      call.sendWords(words);
+    });
     return claims.keySet().stream().allMatch(its -> its.count >= 0); // XCLAIM ignores other counts.
   }
 

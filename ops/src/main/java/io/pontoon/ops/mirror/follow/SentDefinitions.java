@@ -42,13 +42,12 @@ final class SentDefinitions {
     Set<List<String>> kept = singly(current);
     return sent.stream()
         .filter(words -> !kept.contains(words))
-        .map(
-            words ->
-                switch (words.getFirst()) {
-                  case DICTIONARY -> List.of("FT.DICTDEL", words.get(1), words.get(2));
-                  case "FT.ALIASUPDATE" -> List.of("FT._ALIASDELIFX", words.get(1));
-                  default -> List.of("FT._DROPINDEXIFX", words.get(1));
-                })
+        .map(words ->
+            switch (words.getFirst()) {
+              case DICTIONARY -> List.of("FT.DICTDEL", words.get(1), words.get(2));
+              case "FT.ALIASUPDATE" -> List.of("FT._ALIASDELIFX", words.get(1));
+              default -> List.of("FT._DROPINDEXIFX", words.get(1));
+            })
         .distinct()
         .toList();
   }

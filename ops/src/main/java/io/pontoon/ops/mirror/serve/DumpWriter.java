@@ -42,33 +42,31 @@ final class DumpWriter {
   }
 
   Slice whole(MirrorState state) throws IOException {
-    return write(
-        to -> {
-          long keys = state.dump(to);
-          log.info("wrote a dump of {} keys and {} bytes", keys, to.position());
-          to.warnings().forEach(log::warn);
-          to.damage().forEach(log::warn);
-          return keys;
-        });
+    return write(to -> {
+      long keys = state.dump(to);
+      log.info("wrote a dump of {} keys and {} bytes", keys, to.position());
+      to.warnings().forEach(log::warn);
+      to.damage().forEach(log::warn);
+      return keys;
+    });
   }
 
   /** Copies the functions of a whole dump. */
   Slice functionsOf(Slice whole) throws IOException {
-    return write(
-        to -> {
-          try (InputStream in = Files.newInputStream(Objects.requireNonNull(whole.file()))) {
-            Snapshots.read(
-                new RdbInput((into, at, most) -> read(in, into, at, most), DumpInput.STRING_MAX),
-                true,
-                new Snapshots.Keys() {
-                  @Override
-                  public void function(byte[] code) {
-                    to.key(FUNCTION, code, 0, code.length);
-                  }
-                });
-          }
-          return 0;
-        });
+    return write(to -> {
+      try (InputStream in = Files.newInputStream(Objects.requireNonNull(whole.file()))) {
+        Snapshots.read(
+            new RdbInput((into, at, most) -> read(in, into, at, most), DumpInput.STRING_MAX),
+            true,
+            new Snapshots.Keys() {
+              @Override
+              public void function(byte[] code) {
+                to.key(FUNCTION, code, 0, code.length);
+              }
+            });
+      }
+      return 0;
+    });
   }
 
   Slice write(DumpFile.Keys content) throws IOException {

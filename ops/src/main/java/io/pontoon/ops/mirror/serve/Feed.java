@@ -135,17 +135,16 @@ final class Feed {
       return;
     }
     status.sentBytes.inc(chunk.length());
-    connection.later(
-        () -> {
-          if (state == State.SEND_BULK) {
-            dumpSent += chunk.length();
-          } else {
-            offset += chunk.length();
-          }
-          isWriting = false;
-          stalledTicks = 0;
-          pump();
-        });
+    connection.later(() -> {
+      if (state == State.SEND_BULK) {
+        dumpSent += chunk.length();
+      } else {
+        offset += chunk.length();
+      }
+      isWriting = false;
+      stalledTicks = 0;
+      pump();
+    });
   }
 
   /** Is called once a second. */

@@ -133,11 +133,10 @@ final class Info {
                 "mirror_store_errors:" + status.storeErrors.getCount()));
     status
         .lagSeconds()
-        .ifPresent(
-            lag -> {
-              lines.add("mirror_cut_time:" + Times.shown(state.cutTime()));
-              lines.add(String.format(Locale.ROOT, "mirror_lag_seconds:%.3f", lag));
-            });
+        .ifPresent(lag -> {
+          lines.add("mirror_cut_time:" + Times.shown(state.cutTime()));
+          lines.add(String.format(Locale.ROOT, "mirror_lag_seconds:%.3f", lag));
+        });
     // An import announces no port, and acknowledges one byte less than its cluster has applied.
     followers.all().stream()
         .filter(feed -> feed.isPsync() && feed.options().listeningPort == 0)

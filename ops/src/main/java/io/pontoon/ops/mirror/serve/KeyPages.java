@@ -90,18 +90,16 @@ final class KeyPages {
 
   private CompletableFuture<byte[]> send(Connection client, DumpFile.Keys page) throws IOException {
     Slice file =
-        dumps.write(
-            to -> {
-              to.about(CutReader.NEXT, Long.toString(page.write(to)));
-              return 0;
-            });
+        dumps.write(to -> {
+          to.about(CutReader.NEXT, Long.toString(page.write(to)));
+          return 0;
+        });
     CompletableFuture<byte[]> end = new CompletableFuture<>();
     var _ = end.whenComplete((_, _) -> dumps.delete(file));
-    client.later(
-        () -> {
-          client.send(("$" + file.length() + "\r\n").getBytes(US_ASCII));
-          send(client, file, 0, end);
-        });
+    client.later(() -> {
+      client.send(("$" + file.length() + "\r\n").getBytes(US_ASCII));
+      send(client, file, 0, end);
+    });
     return end;
   }
 

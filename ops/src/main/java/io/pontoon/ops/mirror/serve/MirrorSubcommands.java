@@ -23,12 +23,11 @@ import org.jspecify.annotations.NullMarked;
 final class MirrorSubcommands {
   private static final int WAIT_SECONDS = 60;
   private static final byte[] NO_CUT =
-      Connection.reply(
-          to ->
-              to.error(
-                  "TRYAGAIN the mirror was busy or between cuts for "
-                      + WAIT_SECONDS
-                      + " s; see INFO mirror"));
+      Connection.reply(to ->
+          to.error(
+              "TRYAGAIN the mirror was busy or between cuts for "
+                  + WAIT_SECONDS
+                  + " s; see INFO mirror"));
 
   /** The longest hold, so that a tool that has died delays the followers only briefly. */
   private static final int HOLD_MILLIS_MAX = 30_000;
@@ -113,11 +112,10 @@ final class MirrorSubcommands {
   /** {@code EXISTS database key...} replies with 1 or 0 for each key. */
   private static CompletableFuture<byte[]> exists(MirrorState state, Args args) throws IOException {
     List<Boolean> found = state.hasKeys(KeyPages.database(args), KeyPages.keys(args));
-    return reply(
-        to -> {
-          to.array(found.size());
-          found.forEach(exists -> to.integer(exists ? 1 : 0));
-        });
+    return reply(to -> {
+      to.array(found.size());
+      found.forEach(exists -> to.integer(exists ? 1 : 0));
+    });
   }
 
   /** One string for each command, which redis-cli prints as a line that it can also execute. */

@@ -90,16 +90,15 @@ public final class IndexInfo {
   public List<String> words(String name) {
     List<String> words = new ArrayList<>(List.of(name));
     pairs(entries.get("index_definition"))
-        .forEach(
-            (key, value) -> {
-              if (key.equals("prefixes")) {
-                addCounted("PREFIX", texts(value), words);
-              } else if (key.equals("indexes_all") && text(value).equals("true")) {
-                words.addAll(List.of("INDEXALL", "ENABLE"));
-              } else if (OPTIONS.containsKey(key)) {
-                words.addAll(List.of(OPTIONS.get(key), text(value)));
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.equals("prefixes")) {
+            addCounted("PREFIX", texts(value), words);
+          } else if (key.equals("indexes_all") && text(value).equals("true")) {
+            words.addAll(List.of("INDEXALL", "ENABLE"));
+          } else if (OPTIONS.containsKey(key)) {
+            words.addAll(List.of(OPTIONS.get(key), text(value)));
+          }
+        });
     words.addAll(texts(entries.get("index_options")));
     if (entries.containsKey("stopwords_list")) {
       addCounted("STOPWORDS", texts(entries.get("stopwords_list")), words);

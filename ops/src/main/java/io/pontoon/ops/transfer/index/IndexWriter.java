@@ -140,11 +140,10 @@ public final class IndexWriter {
       Optional<String> taken =
           Stream.concat(Stream.of(index.name()), index.aliases().stream())
               .map(index::qualified)
-              .filter(
-                  name -> {
-                    Reply existing = info.apply(name);
-                    return !existing.isError() && !isSame(withScan(words), existing);
-                  })
+              .filter(name -> {
+                Reply existing = info.apply(name);
+                return !existing.isError() && !isSame(withScan(words), existing);
+              })
               .findFirst();
       if (taken.isPresent()) {
         return taken;

@@ -55,10 +55,8 @@ final class WordListCommands {
     List<List<String>> commands = new ArrayList<>();
     // SKIPINITIALSCAN has no effect here. It is passed so that a first term that is spelled
     // SKIPINITIALSCAN is not parsed as the option.
-    groups.forEach(
-        (group, terms) ->
-            commands.addAll(
-                batches(List.of("FT.SYNUPDATE", index, group, "SKIPINITIALSCAN"), terms)));
+    groups.forEach((group, terms) ->
+        commands.addAll(batches(List.of("FT.SYNUPDATE", index, group, "SKIPINITIALSCAN"), terms)));
     return commands;
   }
 

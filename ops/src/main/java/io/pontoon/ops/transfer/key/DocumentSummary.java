@@ -31,12 +31,11 @@ final class DocumentSummary extends ModuleTransfer {
   private static void add(JsonNode value, long place, Digest to) {
     JsonKind kind = value.kind();
     to.add(place, (kind.isContainer() ? Slice.of(kind.word()) : value.text()).copy());
-    value.forEachChild(
-        child -> {
-          Slice step =
-              kind == JsonKind.OBJECT ? child.name() : Slice.of(Integer.toString(child.index()));
-          add(child, KeyHash.of(step.bytes(), step.from(), step.length(), place), to);
-          return true;
-        });
+    value.forEachChild(child -> {
+      Slice step =
+          kind == JsonKind.OBJECT ? child.name() : Slice.of(Integer.toString(child.index()));
+      add(child, KeyHash.of(step.bytes(), step.from(), step.length(), place), to);
+      return true;
+    });
   }
 }

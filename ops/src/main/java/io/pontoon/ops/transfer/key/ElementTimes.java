@@ -57,10 +57,8 @@ final class ElementTimes {
     int[] own = byId();
     int[] theirs = other.byId();
     return IntStream.range(0, own.length)
-        .allMatch(
-            i ->
-                ids[own[i]] == other.ids[theirs[i]]
-                    && isNear(times[own[i]], other.times[theirs[i]]));
+        .allMatch(i ->
+            ids[own[i]] == other.ids[theirs[i]] && isNear(times[own[i]], other.times[theirs[i]]));
   }
 
   private int[] byId() {

@@ -63,12 +63,11 @@ public record Functions(Map<String, byte[]> codes, @Nullable String refusal) {
       (refusal == null ? ours : this).reportRefusal(report, maySkip);
       return;
     }
-    codes.forEach(
-        (name, code) -> {
-          if (!ours.contains(code)) {
-            report.different(DIFFERENT, name);
-          }
-        });
+    codes.forEach((name, code) -> {
+      if (!ours.contains(code)) {
+        report.different(DIFFERENT, name);
+      }
+    });
     if (!codes.keySet().containsAll(ours.codes.keySet())) {
       report.note("Pontoon also has function libraries that the source does not");
     }

@@ -91,11 +91,10 @@ record SeriesLinks(
     }
     String aggregation = Words.keyword(parts.get(2).bytes());
     return ShownRule.of(text(parts.getFirst()), aggregation, buckets, latest)
-        .orElseThrow(
-            () ->
-                new TransferException(
-                    "cannot store a rule with the aggregation %s; delete it with TS.DELETERULE"
-                        .formatted(aggregation)));
+        .orElseThrow(() ->
+            new TransferException(
+                "cannot store a rule with the aggregation %s; delete it with TS.DELETERULE"
+                    .formatted(aggregation)));
   }
 
   private static String text(Reply name) {

@@ -298,12 +298,11 @@ public final class StreamPieces implements StreamVisitor {
     to.id(group.last.millis, group.last.sequence);
     to.number(group.read);
     to.number(group.pending.size());
-    group.pending.forEach(
-        (id, delivery) -> {
-          to.rawId(id.millis, id.sequence);
-          to.time(delivery.at);
-          to.number(delivery.count);
-        });
+    group.pending.forEach((id, delivery) -> {
+      to.rawId(id.millis, id.sequence);
+      to.time(delivery.at);
+      to.number(delivery.count);
+    });
     to.number(group.consumers.size());
     for (Reader consumer : group.consumers) {
       to.name(consumer.name);
@@ -324,15 +323,14 @@ public final class StreamPieces implements StreamVisitor {
   private void writeProducers(StreamWriter to) {
     Arrays.stream(idempotence).forEach(to::number);
     to.number(producers.size());
-    producers.forEach(
-        (producer, ids) -> {
-          to.name(producer.name());
-          to.number(ids.size());
-          for (Produced produced : ids) {
-            to.name(produced.name);
-            to.id(produced.entry.millis, produced.entry.sequence);
-          }
-        });
+    producers.forEach((producer, ids) -> {
+      to.name(producer.name());
+      to.number(ids.size());
+      for (Produced produced : ids) {
+        to.name(produced.name);
+        to.id(produced.entry.millis, produced.entry.sequence);
+      }
+    });
     Arrays.stream(idempotenceCounts).forEach(to::number);
   }
 }

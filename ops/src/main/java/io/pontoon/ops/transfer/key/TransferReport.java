@@ -154,11 +154,10 @@ public final class TransferReport {
     List<Map<String, Tally>> sources = new ArrayList<>(List.of(tally(outcome)));
     parts.forEach(part -> sources.add(part.all(outcome)));
     for (Map<String, Tally> source : sources) {
-      source.forEach(
-          (what, tally) ->
-              sums.computeIfAbsent(what, unused -> new Tally(new LongAdder(), tally.example))
-                  .count
-                  .add(tally.count.sum()));
+      source.forEach((what, tally) ->
+          sums.computeIfAbsent(what, unused -> new Tally(new LongAdder(), tally.example))
+              .count
+              .add(tally.count.sum()));
     }
     return sums;
   }

@@ -62,11 +62,10 @@ final class Definitions {
                 .forEach(alias -> removals.add(command("FT._ALIASDELIFX", alias)));
       }
     }
-    dictionaries.forEach(
-        (name, kept) ->
-            listed(to, "FT.DICTDUMP", name).stream()
-                .filter(word -> !kept.contains(word))
-                .forEach(word -> removals.add(command("FT.DICTDEL", name, word))));
+    dictionaries.forEach((name, kept) ->
+        listed(to, "FT.DICTDUMP", name).stream()
+            .filter(word -> !kept.contains(word))
+            .forEach(word -> removals.add(command("FT.DICTDEL", name, word))));
     return removals;
   }
 

@@ -77,10 +77,8 @@ class SketchTransferTest {
   void aScannedCuckooFilterEqualsItsDump() {
     List<Reply> info =
         Stream.of(62, 2, 1, 6, 5, 3, 4, 20)
-            .flatMap(
-                n ->
-                    Stream.of(
-                        Reply.of('+', new byte[0]), Reply.of(':', ("" + n).getBytes(ISO_8859_1))))
+            .flatMap(n ->
+                Stream.of(Reply.of('+', new byte[0]), Reply.of(':', ("" + n).getBytes(ISO_8859_1))))
             .toList();
     List<Reply> chunk = List.of(Reply.of('$', new byte[] {7, 8}));
     ValueSummary scanned = ValueSummary.ofPages(0);

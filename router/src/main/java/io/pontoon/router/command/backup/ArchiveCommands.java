@@ -233,9 +233,8 @@ public final class ArchiveCommands {
       if (group != null) {
         group
             .replicas()
-            .forEach(
-                replica ->
-                    byNode.computeIfAbsent(replica.node(), _ -> new ArrayList<>()).add(mark));
+            .forEach(replica ->
+                byNode.computeIfAbsent(replica.node(), _ -> new ArrayList<>()).add(mark));
       }
     }
     for (NodeInfo node : map().nodes()) {

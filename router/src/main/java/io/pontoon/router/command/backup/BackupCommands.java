@@ -75,22 +75,20 @@ public final class BackupCommands {
     files.save(
         file,
         summary ->
-            onLoop(
-                () -> {
-                  RespWriter to = new RespWriter(256);
-                  to.bulk(summary);
-                  reply(to, sink);
-                }),
+            onLoop(() -> {
+              RespWriter to = new RespWriter(256);
+              to.bulk(summary);
+              reply(to, sink);
+            }),
         failure -> onLoop(() -> sink.onError(failure)));
   }
 
   private void onLoop(Runnable task) {
     loop.scheduler()
-        .execute(
-            () -> {
-              loop.wake();
-              task.run();
-            });
+        .execute(() -> {
+          loop.wake();
+          task.run();
+        });
   }
 
   private static void reply(RespWriter reply, ReplySink sink) {

@@ -109,12 +109,11 @@ public final class BlockingCommands {
     if (!waits(request.spec(), request.args())) {
       routing.byKeys(request);
     } else if (routing.isAcross(request.spec(), request.args())) {
-      request.afterEarlier(
-          own -> {
-            if (!isSkipped(own)) {
-              block(own).beginAcross();
-            }
-          });
+      request.afterEarlier(own -> {
+        if (!isSkipped(own)) {
+          block(own).beginAcross();
+        }
+      });
     } else if (!isSkipped(request) && !MoveBatch.start(this, request)) {
       request.client().blocked().foundNothing(false);
       block(request.keep()).beginDirect();

@@ -393,12 +393,11 @@ public final class LateCommands implements LateReplies {
     groups.keySet().stream().filter(this::isRemoved).toList().forEach(this::resendWaits);
     groups
         .values()
-        .removeIf(
-            group ->
-                !group.mayKeepOrphan
-                    && group.waiting.isEmpty()
-                    && group.ended.isEmpty()
-                    && group.asked.isEmpty());
+        .removeIf(group ->
+            !group.mayKeepOrphan
+                && group.waiting.isEmpty()
+                && group.ended.isEmpty()
+                && group.asked.isEmpty());
   }
 
   /**

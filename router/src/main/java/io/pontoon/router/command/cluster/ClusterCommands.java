@@ -94,10 +94,8 @@ public final class ClusterCommands {
           yield LocalCommand.withoutSubcommand(spec);
         }
         String subcommand = spec.name().substring("cluster|".length());
-        yield Writing.handler(
-            (args, client, to) ->
-                redis.run(
-                    subcommand, args, Topology.of(client.clusterClient()), client.state(), to));
+        yield Writing.handler((args, client, to) ->
+            redis.run(subcommand, args, Topology.of(client.clusterClient()), client.state(), to));
       }
     };
   }
@@ -120,12 +118,11 @@ public final class ClusterCommands {
       client
           .clusterClient()
           .admin()
-          .askStatus(
-              status -> {
-                RespWriter own = new RespWriter(4096).protocol(resp3);
-                reply.accept(status, own);
-                sink.onReply(own.array(), 0, own.length());
-              });
+          .askStatus(status -> {
+            RespWriter own = new RespWriter(4096).protocol(resp3);
+            reply.accept(status, own);
+            sink.onReply(own.array(), 0, own.length());
+          });
       return false;
     };
   }

@@ -37,11 +37,10 @@ final class FaultCommand {
   }
 
   static LocalCommand of(String row) {
-    return LocalCommand.inOrder(
-        (args, client, _, sink) -> {
-          new FaultCommand(client.clusterClient(), sink, client.state().resp3).run(row, args);
-          return false;
-        });
+    return LocalCommand.inOrder((args, client, _, sink) -> {
+      new FaultCommand(client.clusterClient(), sink, client.state().resp3).run(row, args);
+      return false;
+    });
   }
 
   private void run(String row, Args args) {
@@ -121,16 +120,15 @@ final class FaultCommand {
       fail("ERR " + wrong.getMessage());
       return;
     }
-    ifAllAllow(
-        status -> {
-          if (!isEnabled(status)) {
-            fail("ERR fault injection is disabled; send FAULT ENABLE first");
-          } else if (fault.node() != 0 && !status.replies().containsKey(fault.node())) {
-            fail("ERR " + NodeNames.node(fault.node()) + " is not reachable; check NODES");
-          } else {
-            change(Action.INJECT, List.of(fault), confirmation(fault));
-          }
-        });
+    ifAllAllow(status -> {
+      if (!isEnabled(status)) {
+        fail("ERR fault injection is disabled; send FAULT ENABLE first");
+      } else if (fault.node() != 0 && !status.replies().containsKey(fault.node())) {
+        fail("ERR " + NodeNames.node(fault.node()) + " is not reachable; check NODES");
+      } else {
+        change(Action.INJECT, List.of(fault), confirmation(fault));
+      }
+    });
   }
 
   private static String confirmation(LinkFault fault) {
@@ -154,11 +152,10 @@ final class FaultCommand {
     Map<String, LinkFault> faults = new TreeMap<>();
     status
         .replies()
-        .forEach(
-            (node, reply) ->
-                reply.active().stream()
-                    .filter(fault -> fault.node() == 0 || fault.node() == node)
-                    .forEach(fault -> faults.putIfAbsent(fault.id(), fault)));
+        .forEach((node, reply) ->
+            reply.active().stream()
+                .filter(fault -> fault.node() == 0 || fault.node() == node)
+                .forEach(fault -> faults.putIfAbsent(fault.id(), fault)));
     return faults.values();
   }
 

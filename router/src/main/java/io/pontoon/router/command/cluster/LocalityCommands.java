@@ -79,11 +79,10 @@ final class LocalityCommands {
 
   /** LOCALITY ADD or REMOVE. The client's later commands wait for its reply. */
   static LocalCommand changeRules(boolean adds, Clock clock) {
-    return LocalCommand.inOrder(
-        (args, client, to, sink) -> {
-          new RuleRequest(adds, args.text(1), client.clusterClient(), clock, sink).send();
-          return false;
-        });
+    return LocalCommand.inOrder((args, client, to, sink) -> {
+      new RuleRequest(adds, args.text(1), client.clusterClient(), clock, sink).send();
+      return false;
+    });
   }
 
   private static List<Object> pins(ClusterMap map) {
@@ -91,17 +90,16 @@ final class LocalityCommands {
     map.ring()
         .pins()
         .byAnchor()
-        .forEach(
-            (anchor, slots) -> {
-              int group = map.ring().target(slots.getFirst());
-              boolean arrived = slots.stream().allMatch(slot -> map.slots().of(slot) == group);
-              Map<String, Object> pin = ReplyValue.map();
-              pin.put("id", anchor);
-              pin.put("group", group);
-              pin.put("state", arrived ? "placed" : map.ring().rebalancing() ? "moving" : "paused");
-              pin.put("slots", slots);
-              pins.add(pin);
-            });
+        .forEach((anchor, slots) -> {
+          int group = map.ring().target(slots.getFirst());
+          boolean arrived = slots.stream().allMatch(slot -> map.slots().of(slot) == group);
+          Map<String, Object> pin = ReplyValue.map();
+          pin.put("id", anchor);
+          pin.put("group", group);
+          pin.put("state", arrived ? "placed" : map.ring().rebalancing() ? "moving" : "paused");
+          pin.put("slots", slots);
+          pins.add(pin);
+        });
     return pins;
   }
 

@@ -131,11 +131,10 @@ final class ShardsReply {
     Map<String, Long> distribution = new TreeMap<>();
     cluster
         .nodes()
-        .forEach(
-            answer ->
-                distribution.put(
-                    NodeNames.node(answer.node().id()),
-                    answer.status() == null ? null : Long.valueOf(0)));
+        .forEach(answer ->
+            distribution.put(
+                NodeNames.node(answer.node().id()),
+                answer.status() == null ? null : Long.valueOf(0)));
     List<Object> each = new ArrayList<>();
     for (Shard shard : shards) {
       long known = shard.keys == null ? 0 : shard.keys;

@@ -245,19 +245,17 @@ public final class Transactions {
     PendingReply reply = request.reply();
     ScatterGather parts =
         new ScatterGather()
-            .observe(
-                each -> {
-                  // Before cluster version 11, keys that a move has spread on the way are not
-                  // watched, so EXEC answers nil.
-                  if (Signal.of(each) == Refusal.MOVED) {
-                    transaction.watchesSeveral();
-                  }
-                });
-    added.forEach(
-        (group, keys) -> {
-          writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
-          routing.runInstead(request.part(watch, args, parts.nextPart()));
-        });
+            .observe(each -> {
+              // Before cluster version 11, keys that a move has spread on the way are not
+              // watched, so EXEC answers nil.
+              if (Signal.of(each) == Refusal.MOVED) {
+                transaction.watchesSeveral();
+              }
+            });
+    added.forEach((group, keys) -> {
+      writeWatch(watched.id(), known.getOrDefault(group, List.of()).size(), keys);
+      routing.runInstead(request.part(watch, args, parts.nextPart()));
+    });
     parts.gather(
         replies -> reply.onReply(OK, 0, OK.length),
         failure -> {
@@ -317,11 +315,10 @@ public final class Transactions {
     }
     ClientSession session = client.session();
     KeySplit.byGroup(watched.keys(), client.clusterClient().table())
-        .forEach(
-            (group, keys) -> {
-              writeWatch(watched.id(), -1, keys);
-              session.submitUnheard(group, unwatch, args);
-            });
+        .forEach((group, keys) -> {
+          writeWatch(watched.id(), -1, keys);
+          session.submitUnheard(group, unwatch, args);
+        });
   }
 
   private void exec(Request request) {

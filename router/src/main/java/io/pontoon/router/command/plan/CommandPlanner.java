@@ -109,10 +109,9 @@ public final class CommandPlanner {
   private static Procedure sequence(List<Procedure> steps, List<KnownCommands.Command> forGroups) {
     boolean followsLinks =
         forGroups.stream()
-            .anyMatch(
-                each ->
-                    each.spec().has(Trait.FOLLOWS_LINKS)
-                        && LinkedCommands.mayReach(each.spec(), each.args()));
+            .anyMatch(each ->
+                each.spec().has(Trait.FOLLOWS_LINKS)
+                    && LinkedCommands.mayReach(each.spec(), each.args()));
     return followsLinks ? new KnownCommands(forGroups, new Sequence(steps)) : new Sequence(steps);
   }
 

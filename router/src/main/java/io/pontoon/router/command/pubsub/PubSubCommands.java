@@ -89,13 +89,12 @@ public final class PubSubCommands {
 
   private void ask(Request request, String command, ChannelKind kind) {
     List<String> words = words(request.args());
-    request.afterEarlier(
-        own ->
-            bus.ask(
-                command,
-                kind,
-                words.subList(1, words.size()),
-                VisibleChannels.of(own.client().state().permissions(), own.holdUntilReply())));
+    request.afterEarlier(own ->
+        bus.ask(
+            command,
+            kind,
+            words.subList(1, words.size()),
+            VisibleChannels.of(own.client().state().permissions(), own.holdUntilReply())));
   }
 
   /** A script or a transaction that publishes is in its place already. */

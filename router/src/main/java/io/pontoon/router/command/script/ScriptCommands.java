@@ -180,14 +180,13 @@ public final class ScriptCommands {
     Failure givenUp = Failure.of(gathered.failure().text());
     ScriptResult result =
         result(own)
-            .with(
-                (failure, _) -> {
-                  boolean isRefused = failure.equals(givenUp);
-                  if (isRefused) {
-                    refused.run();
-                  }
-                  return isRefused;
-                });
+            .with((failure, _) -> {
+              boolean isRefused = failure.equals(givenUp);
+              if (isRefused) {
+                refused.run();
+              }
+              return isRefused;
+            });
     plan(
         own,
         invocation,

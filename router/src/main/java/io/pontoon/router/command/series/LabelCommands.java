@@ -81,11 +81,10 @@ public final class LabelCommands {
     ScatterGather parts = new ScatterGather().countedIn(account);
     long kept = account.heap();
     if (tries <= TRIES_MAX) {
-      parts.restartWhenMoved(
-          () -> {
-            account.trimTo(kept);
-            loop.clusterClient().later(() -> ask(own, args, tries + 1, account, then, sink));
-          });
+      parts.restartWhenMoved(() -> {
+        account.trimTo(kept);
+        loop.clusterClient().later(() -> ask(own, args, tries + 1, account, then, sink));
+      });
       for (int group : loop.clusterClient().table().owners()) {
         parts.send(session, group, part, args, 0);
       }
@@ -115,12 +114,11 @@ public final class LabelCommands {
             planner.call(part, flags, its, true, reply -> then.accept(new byte[][] {reply}));
     Consumer<Runnable> later =
         next ->
-            planner.pause(
-                () -> {
-                  if (!planner.isOver()) {
-                    next.run();
-                  }
-                });
+            planner.pause(() -> {
+              if (!planner.isOver()) {
+                next.run();
+              }
+            });
     new LabelCall(groups, false, later, caller, done).start(spec, args);
   }
 

@@ -79,12 +79,11 @@ final class AdminCommands {
       client
           .clusterClient()
           .admin()
-          .askStatus(
-              cluster -> {
-                RespWriter own = new RespWriter(1024).protocol(resp3);
-                reply.accept(new MemoryReport(cluster, facts, client.loop().clients()), own);
-                sink.onReply(own.array(), 0, own.length());
-              });
+          .askStatus(cluster -> {
+            RespWriter own = new RespWriter(1024).protocol(resp3);
+            reply.accept(new MemoryReport(cluster, facts, client.loop().clients()), own);
+            sink.onReply(own.array(), 0, own.length());
+          });
       return false;
     };
   }

@@ -166,14 +166,13 @@ public final class ClusterInfo {
             + (leader == null ? "none" : "node" + group.leader().node())
             + group
                 .newest()
-                .map(
-                    newest ->
-                        ",term="
-                            + newest.term()
-                            + ",last="
-                            + group.last()
-                            + ",commit="
-                            + newest.commit())
+                .map(newest ->
+                    ",term="
+                        + newest.term()
+                        + ",last="
+                        + group.last()
+                        + ",commit="
+                        + newest.commit())
                 .orElse("")
             + ",replicas="
             + group.members().size()

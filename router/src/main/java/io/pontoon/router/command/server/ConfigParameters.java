@@ -117,12 +117,11 @@ final class ConfigParameters {
     return ConfigOption.all().values().stream()
         .distinct()
         .filter(option -> option.scope().isOfCluster())
-        .filter(
-            option ->
-                settings.find(option.name()).isPresent()
-                    ? !settings.isFoundingDefault(option.name())
-                    : option.name().equals("auto-shards") // The founders had a fixed number.
-                        || !ownValue(option).toString().equals(option.defaultValue()))
+        .filter(option ->
+            settings.find(option.name()).isPresent()
+                ? !settings.isFoundingDefault(option.name())
+                : option.name().equals("auto-shards") // The founders had a fixed number.
+                    || !ownValue(option).toString().equals(option.defaultValue()))
         .map(ConfigOption::name)
         .sorted()
         .toList();

@@ -23,13 +23,10 @@ final class Doctors {
   }
 
   private static LocalCommand doctor(UnaryOperator<String> text) {
-    return LocalCommand.inOrder(
-        (args, client, to, sink) ->
-            ClusterCommands.withStatus(
-                    (cluster, own) ->
-                        own.verbatim(
-                            "txt",
-                            text.apply(client.loop().clients().health().verdict(cluster).report())))
-                .run(args, client, to, sink));
+    return LocalCommand.inOrder((args, client, to, sink) ->
+        ClusterCommands.withStatus((cluster, own) ->
+                own.verbatim(
+                    "txt", text.apply(client.loop().clients().health().verdict(cluster).report())))
+            .run(args, client, to, sink));
   }
 }

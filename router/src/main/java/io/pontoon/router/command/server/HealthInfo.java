@@ -47,10 +47,9 @@ record HealthInfo(ClusterStatus cluster, Verdict verdict) {
   Map<String, Object> persistence(long nowMillis) {
     boolean logFails =
         verdict.findings().stream()
-            .anyMatch(
-                each ->
-                    each.severity() == Finding.Severity.OUTAGE
-                        && LOG_FAILURES.contains(each.problem()));
+            .anyMatch(each ->
+                each.severity() == Finding.Severity.OUTAGE
+                    && LOG_FAILURES.contains(each.problem()));
     ArchiveStatus archive = ArchiveView.newest(cluster);
     long archived =
         archive.last().pointAge() == ArchiveReport.NEVER

@@ -68,12 +68,10 @@ final class KeySizesReport {
 
   private Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
-    counts.forEach(
-        (code, count) -> {
-          SizeClass size = SizeClass.decode(code);
-          fields.merge(
-              size.field(), size.label() + "=" + count, (smaller, own) -> smaller + "," + own);
-        });
+    counts.forEach((code, count) -> {
+      SizeClass size = SizeClass.decode(code);
+      fields.merge(size.field(), size.label() + "=" + count, (smaller, own) -> smaller + "," + own);
+    });
     return fields;
   }
 }

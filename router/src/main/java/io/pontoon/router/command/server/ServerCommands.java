@@ -52,11 +52,10 @@ final class ServerCommands {
     commands.bind("latency|histogram", Writing.inOrder((args, client, to) -> histogram(args, to)));
     commands.bind(
         "config|resetstat",
-        withStatus(
-            (status, to) -> {
-              statistics.reset(status);
-              to.ok();
-            }));
+        withStatus((status, to) -> {
+          statistics.reset(status);
+          to.ok();
+        }));
     commands.bind("role", withStatus(this::role));
     bindSave(commands, "save", (args, client, to) -> to.ok());
     commands.bindWriting("config|rewrite", (args, client, to) -> to.ok());
@@ -121,14 +120,13 @@ final class ServerCommands {
     Map<String, Object> histograms = ReplyValue.map();
     statistics
         .timedCommands()
-        .forEach(
-            (name, stats) -> {
-              if (wanted.isEmpty()
-                  || wanted.contains(name)
-                  || wanted.contains(name.split("\\|", 2)[0])) {
-                histograms.put(name, stats.histogram());
-              }
-            });
+        .forEach((name, stats) -> {
+          if (wanted.isEmpty()
+              || wanted.contains(name)
+              || wanted.contains(name.split("\\|", 2)[0])) {
+            histograms.put(name, stats.histogram());
+          }
+        });
     ReplyValue.write(to, histograms);
   }
 

@@ -128,26 +128,24 @@ public final class StartOptions {
             new OwnSubmitter(loop.clusterClient(), loop::now),
             facts,
             () -> log.info("the start values of options are applied: {}", batch),
-            new Step(
-                () -> {
-                  pending.keySet().removeAll(batch.keySet());
-                  attempt();
-                }))
+            new Step(() -> {
+              pending.keySet().removeAll(batch.keySet());
+              attempt();
+            }))
         .request();
   }
 
   /** Each value is stored twice in one change: as the option, and as its last start value. */
   private SortedMap<String, String> changes(Map<String, String> batch, ClusterSettings settings) {
     SortedMap<String, String> changes = new TreeMap<>();
-    batch.forEach(
-        (name, value) -> {
-          if (!isApplied(name, settings)) {
-            changes.put(ClusterSettings.START_PREFIX + name, value);
-            if (!isOfSearch(name)) {
-              changes.put(name, value);
-            }
-          }
-        });
+    batch.forEach((name, value) -> {
+      if (!isApplied(name, settings)) {
+        changes.put(ClusterSettings.START_PREFIX + name, value);
+        if (!isOfSearch(name)) {
+          changes.put(name, value);
+        }
+      }
+    });
     return changes;
   }
 

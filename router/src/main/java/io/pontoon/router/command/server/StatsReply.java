@@ -31,20 +31,19 @@ final class StatsReply {
   }
 
   LocalCommand command(Admission admission) {
-    return LocalCommand.inOrder(
-        (args, client, to, sink) -> {
-          if (client.clusterClient().table() == null) {
-            to.error(ClusterCommands.NO_MAP);
-            return true;
-          }
-          MigrationReply.request(
-              client.clusterClient(),
-              migration ->
-                  ClusterCommands.withStatus(
-                          (cluster, own) -> write(cluster, migration, admission, client, own))
-                      .run(args, client, to, sink));
-          return false;
-        });
+    return LocalCommand.inOrder((args, client, to, sink) -> {
+      if (client.clusterClient().table() == null) {
+        to.error(ClusterCommands.NO_MAP);
+        return true;
+      }
+      MigrationReply.request(
+          client.clusterClient(),
+          migration ->
+              ClusterCommands.withStatus(
+                      (cluster, own) -> write(cluster, migration, admission, client, own))
+                  .run(args, client, to, sink));
+      return false;
+    });
   }
 
   private void write(
@@ -63,11 +62,10 @@ final class StatsReply {
     sections.put("backpressure", Map.of("level", ratio(admission.limiter().shedder().pressure())));
     sections.put("migration", migration.summary());
     to.map(sections.size() + 1);
-    sections.forEach(
-        (name, fields) -> {
-          to.bulk(name);
-          ReplyValue.write(to, fields);
-        });
+    sections.forEach((name, fields) -> {
+      to.bulk(name);
+      ReplyValue.write(to, fields);
+    });
     to.bulk("rate_limit");
     admission.describe(client, to);
   }

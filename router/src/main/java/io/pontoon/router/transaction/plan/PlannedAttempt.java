@@ -694,10 +694,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
       giveUp(() -> history.conflictOfChunks(plan.keysOfAllChunks()));
       return;
     }
-    giveUp(
-        () ->
-            history.conflict(
-                plan.keys(), history.locks().isEmpty() ? 0 : PrepareRound.PAUSE_NANOS));
+    giveUp(() ->
+        history.conflict(plan.keys(), history.locks().isEmpty() ? 0 : PrepareRound.PAUSE_NANOS));
   }
 
   @Override

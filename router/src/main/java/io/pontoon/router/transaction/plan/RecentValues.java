@@ -86,14 +86,13 @@ final class RecentValues {
   void learn(List<Call> calls) {
     Replay replay = new Replay();
     calls.forEach(replay::observe);
-    replay.changed.forEach(
-        (name, known) -> {
-          if (known == null) {
-            values.remove(name);
-          } else {
-            values.put(name, known);
-          }
-        });
+    replay.changed.forEach((name, known) -> {
+      if (known == null) {
+        values.remove(name);
+      } else {
+        values.put(name, known);
+      }
+    });
     while (values.size() > VALUES_MAX) {
       values.pollFirstEntry();
     }

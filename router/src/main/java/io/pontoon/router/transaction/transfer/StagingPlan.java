@@ -226,11 +226,10 @@ public final class StagingPlan implements Transfer {
   private void begin() {
     id = transactionId.get();
     parts.replies().begin();
-    sizes.replaceAll(
-        (name, unknown) -> {
-          byte[] size = parts.partOf(name.array()).next();
-          return size[0] == ':' ? ReplyScan.number(size, 0) : 0;
-        });
+    sizes.replaceAll((name, unknown) -> {
+      byte[] size = parts.partOf(name.array()).next();
+      return size[0] == ':' ? ReplyScan.number(size, 0) : 0;
+    });
     steps.forEach(this::plan);
   }
 
@@ -259,13 +258,12 @@ public final class StagingPlan implements Transfer {
         shares.put(first.part, withStaged(step, first, key -> ForeignKeys.WRITTEN));
       }
     }
-    commands.add(
-        () -> {
-          parts.addShares(rows.withStaged(), shares);
-          step.keys.stream()
-              .filter(key -> shares.containsKey(key.part))
-              .forEach(key -> key.part.unnamed.add(key.name.array()));
-        });
+    commands.add(() -> {
+      parts.addShares(rows.withStaged(), shares);
+      step.keys.stream()
+          .filter(key -> shares.containsKey(key.part))
+          .forEach(key -> key.part.unnamed.add(key.name.array()));
+    });
   }
 
   /** Returns what stands for the source, see {@link ForeignKeys}. */

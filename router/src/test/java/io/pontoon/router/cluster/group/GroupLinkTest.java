@@ -571,23 +571,22 @@ class GroupLinkTest {
   }
 
   private static void judge(GroupWorld chaos) {
-    chaos.answers.forEach(
-        (name, got) -> {
-          assertEquals(1, got.size(), name + " was answered " + got);
-          int times = chaos.applied.getOrDefault(name, 0);
-          String answer = got.getFirst();
-          assertTrue(times <= 1, name + " was done " + times + " times");
-          if (answer.startsWith("-CLUSTERDOWN")
-              || answer.startsWith("-BUSY")
-              || answer.startsWith("-MISCONF")) {
-            assertEquals(0, times, name + " was done although it was answered " + answer);
-          } else if (!answer.startsWith("-INDETERMINATE")) {
-            assertTrue(answer.startsWith("+" + name + " "), answer);
-            int own = Integer.parseInt(name.substring(3));
-            int seen = Integer.parseInt(answer.substring(name.length() + 2));
-            assertTrue(times == 1 ? seen == own : seen < own, answer);
-          }
-        });
+    chaos.answers.forEach((name, got) -> {
+      assertEquals(1, got.size(), name + " was answered " + got);
+      int times = chaos.applied.getOrDefault(name, 0);
+      String answer = got.getFirst();
+      assertTrue(times <= 1, name + " was done " + times + " times");
+      if (answer.startsWith("-CLUSTERDOWN")
+          || answer.startsWith("-BUSY")
+          || answer.startsWith("-MISCONF")) {
+        assertEquals(0, times, name + " was done although it was answered " + answer);
+      } else if (!answer.startsWith("-INDETERMINATE")) {
+        assertTrue(answer.startsWith("+" + name + " "), answer);
+        int own = Integer.parseInt(name.substring(3));
+        int seen = Integer.parseInt(answer.substring(name.length() + 2));
+        assertTrue(times == 1 ? seen == own : seen < own, answer);
+      }
+    });
   }
 
   @Test

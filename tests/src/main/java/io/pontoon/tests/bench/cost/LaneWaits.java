@@ -71,11 +71,10 @@ public final class LaneWaits {
     Pattern only = Pattern.compile(run.text("only"));
     List<ExpensiveInput> inputs =
         ExpensiveInput.ALL.stream()
-            .filter(
-                each ->
-                    run.text("only").isEmpty()
-                        ? each.runsOnClusterByDefault()
-                        : only.matcher(each.toString()).find())
+            .filter(each ->
+                run.text("only").isEmpty()
+                    ? each.runsOnClusterByDefault()
+                    : only.matcher(each.toString()).find())
             .toList();
     Map<ExpensiveInput, Result> ofRedis = onRedis(run, inputs);
     run.print("%8s %8s %8s %8s %9s".formatted("ms", "wait", "Redis", "wait", "elections"));

@@ -44,11 +44,8 @@ final class Stage {
     execute(input.setup());
     List<List<String>> commands = Template.expand(input.measured(), size);
     for (List<String> command : commands) {
-      command.replaceAll(
-          word ->
-              word.startsWith(DUMP)
-                  ? server.dump(Template.TAG + word.substring(DUMP.length()))
-                  : word);
+      command.replaceAll(word ->
+          word.startsWith(DUMP) ? server.dump(Template.TAG + word.substring(DUMP.length())) : word);
     }
     return commands;
   }

@@ -38,13 +38,12 @@ public final class Traffic implements AutoCloseable {
   public void report(Run run, Supplier<String> progress) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              while (!stopped) {
-                run.log(takeRecent() + "; " + progress.get());
-                Run.pause(5_000);
-              }
-            });
+        .start(() -> {
+          while (!stopped) {
+            run.log(takeRecent() + "; " + progress.get());
+            Run.pause(5_000);
+          }
+        });
   }
 
   private String takeRecent() {

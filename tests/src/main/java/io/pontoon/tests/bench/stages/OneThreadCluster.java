@@ -121,10 +121,9 @@ final class OneThreadCluster implements AutoCloseable {
             this::join,
             Machine.UNKNOWN);
     NodeCore core = new NodeCore(config, ports);
-    core.onFailure(
-        cause -> {
-          throw new IllegalStateException("a node has failed", cause);
-        });
+    core.onFailure(cause -> {
+      throw new IllegalStateException("a node has failed", cause);
+    });
     core.start();
     return new Node(core, lane, disk);
   }

@@ -116,20 +116,19 @@ public final class StageCosts {
         "| workload | groups | µs/op | router | leader | two followers | bytes/op"
             + " | speed against the first row | against before |");
     run.print("| --- ".repeat(9) + "|");
-    results.forEach(
-        (row, runs) ->
-            run.print(
-                "| %s | %d | %.1f | %.1f | %.1f | %.1f | %,.0f | %s | %s |"
-                    .formatted(
-                        row.traffic.label(),
-                        row.groups,
-                        median(runs, round -> round.own.nanos() / 1e3 / count(row)),
-                        median(runs, round -> round.own.routerNanos() / 1e3 / count(row)),
-                        median(runs, round -> round.own.leaderNanos() / 1e3 / count(row)),
-                        median(runs, round -> round.own.followerNanos() / 1e3 / count(row)),
-                        median(runs, round -> (double) round.own.bytes() / count(row)),
-                        ratio(runs, round -> speed(round.own, round.fewestGroups)),
-                        ratio(runs, round -> speed(round.own, round.before)))));
+    results.forEach((row, runs) ->
+        run.print(
+            "| %s | %d | %.1f | %.1f | %.1f | %.1f | %,.0f | %s | %s |"
+                .formatted(
+                    row.traffic.label(),
+                    row.groups,
+                    median(runs, round -> round.own.nanos() / 1e3 / count(row)),
+                    median(runs, round -> round.own.routerNanos() / 1e3 / count(row)),
+                    median(runs, round -> round.own.leaderNanos() / 1e3 / count(row)),
+                    median(runs, round -> round.own.followerNanos() / 1e3 / count(row)),
+                    median(runs, round -> (double) round.own.bytes() / count(row)),
+                    ratio(runs, round -> speed(round.own, round.fewestGroups)),
+                    ratio(runs, round -> speed(round.own, round.before)))));
   }
 
   private int count(Row row) {

@@ -78,11 +78,10 @@ final class ValueChurn {
     Load load =
         Load.to(node.port)
             .requests(keys.length)
-            .start(
-                request -> {
-                  int bundle = (int) request.number();
-                  replace(request, bundle, VALUE_BYTES[bundle * VALUE_BYTES.length / keys.length]);
-                });
+            .start(request -> {
+              int bundle = (int) request.number();
+              replace(request, bundle, VALUE_BYTES[bundle * VALUE_BYTES.length / keys.length]);
+            });
     for (int answered = 0; answered < keys.length && load.errors() == 0; ) {
       sample();
       answered += load.take().count();

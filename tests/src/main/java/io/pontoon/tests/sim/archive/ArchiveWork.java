@@ -112,14 +112,13 @@ public final class ArchiveWork {
     GrowingValues growing = new GrowingValues();
     this.clients =
         IntStream.range(0, WRITERS + APPENDERS)
-            .mapToObj(
-                i ->
-                    new SimClient(
-                        world,
-                        FIRST_CLIENT + i,
-                        i < WRITERS ? writes : growing,
-                        0,
-                        2 * MILLI * stretch))
+            .mapToObj(i ->
+                new SimClient(
+                    world,
+                    FIRST_CLIENT + i,
+                    i < WRITERS ? writes : growing,
+                    0,
+                    2 * MILLI * stretch))
             .toList();
     Schedule schedule =
         new Schedule(
@@ -290,11 +289,10 @@ public final class ArchiveWork {
       range.bases().forEach(base -> times.add(base.name().time()));
       cuts.stream()
           .map(taken -> taken.cut().time())
-          .filter(
-              time ->
-                  !range.bases().isEmpty()
-                      && time >= range.bases().getFirst().name().time()
-                      && time <= range.end())
+          .filter(time ->
+              !range.bases().isEmpty()
+                  && time >= range.bases().getFirst().name().time()
+                  && time <= range.end())
           .forEach(times::add);
       flushes.addAll(listedFlushes(catalog, range));
     }
@@ -362,11 +360,10 @@ public final class ArchiveWork {
   static Range rangeAt(List<Range> ranges, long time) {
     List<Range> spanning =
         ranges.reversed().stream()
-            .filter(
-                each ->
-                    !each.bases().isEmpty()
-                        && each.bases().getFirst().name().time() <= time
-                        && time <= each.end())
+            .filter(each ->
+                !each.bases().isEmpty()
+                    && each.bases().getFirst().name().time() <= time
+                    && time <= each.end())
             .toList();
     return spanning.stream()
         .filter(each -> !each.leapsOver(time))

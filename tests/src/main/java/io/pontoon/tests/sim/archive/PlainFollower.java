@@ -80,11 +80,10 @@ final class PlainFollower implements BatchSink, AutoCloseable {
   }
 
   RdbInput dump() throws IOException {
-    return dump(
-        to -> {
-          KeyExport export = new KeyExport(to, 0, 0);
-          IntStream.range(0, Slots.COUNT).forEach(slot -> export.writeSlot(keyspace, slot));
-        });
+    return dump(to -> {
+      KeyExport export = new KeyExport(to, 0, 0);
+      IntStream.range(0, Slots.COUNT).forEach(slot -> export.writeSlot(keyspace, slot));
+    });
   }
 
   @Override
@@ -244,22 +243,21 @@ final class PlainFollower implements BatchSink, AutoCloseable {
   void checkEquals(Replay restore, long cutoff) throws IOException {
     Map<Key, Value> own = values(dump(), cutoff);
     values(dump(to -> restore.export(to, 0)), cutoff)
-        .forEach(
-            (key, restored) -> {
-              Value value = own.remove(key);
-              if (value == null
-                  || value.expireAt != restored.expireAt
-                  || !value.summary.hasSameContent(restored.summary)) {
-                throw new SimFailure(
-                    MirrorWork.DIFFERS,
-                    "the follower %s the %s %s of the restore at %s"
-                        .formatted(
-                            value == null ? "lacks" : "differs in",
-                            restored.summary.kind(),
-                            key,
-                            restore.cut()));
-              }
-            });
+        .forEach((key, restored) -> {
+          Value value = own.remove(key);
+          if (value == null
+              || value.expireAt != restored.expireAt
+              || !value.summary.hasSameContent(restored.summary)) {
+            throw new SimFailure(
+                MirrorWork.DIFFERS,
+                "the follower %s the %s %s of the restore at %s"
+                    .formatted(
+                        value == null ? "lacks" : "differs in",
+                        restored.summary.kind(),
+                        key,
+                        restore.cut()));
+          }
+        });
     if (!own.isEmpty()) {
       throw new SimFailure(
           MirrorWork.DIFFERS, "only the follower has " + own.keySet() + " at " + restore.cut());

@@ -128,10 +128,9 @@ public final class AvailabilityCheck {
   private void checkReadiness(List<SteadyWriter> writers, String what) {
     List<SimRouter> served =
         world.routers().stream()
-            .filter(
-                router ->
-                    writers.stream()
-                        .allMatch(each -> each.router() != router || each.pause() < LINK_PAUSE_MAX))
+            .filter(router ->
+                writers.stream()
+                    .allMatch(each -> each.router() != router || each.pause() < LINK_PAUSE_MAX))
             .toList();
     boolean anyCouldBe =
         world.routers().stream()
@@ -159,11 +158,10 @@ public final class AvailabilityCheck {
             .map(replica -> world.machines().get(replica.node() - 1))
             .toList();
     return voters.stream()
-        .anyMatch(
-            member ->
-                routers.stream().allMatch(router -> works(router, member))
-                    && 2 * voters.stream().filter(voter -> works(voter, member)).count()
-                        > voters.size());
+        .anyMatch(member ->
+            routers.stream().allMatch(router -> works(router, member))
+                && 2 * voters.stream().filter(voter -> works(voter, member)).count()
+                    > voters.size());
   }
 
   private boolean works(SimProcess one, SimProcess other) {

@@ -238,15 +238,14 @@ public final class CommandWork {
     Round started = round;
     versions.clear();
     noteVersions(started);
-    started.start(
-        () -> {
-          judge(keys, started);
-          checkStructures(keys);
-          if (scope != Scope.KEYS && started.hasUnknownWrite()) {
-            quarantine(keys, started);
-          }
-          delete(keys, ready.getFirst(), then);
-        });
+    started.start(() -> {
+      judge(keys, started);
+      checkStructures(keys);
+      if (scope != Scope.KEYS && started.hasUnknownWrite()) {
+        quarantine(keys, started);
+      }
+      delete(keys, ready.getFirst(), then);
+    });
   }
 
   /**

@@ -254,16 +254,13 @@ final class Oracle {
     }
     boolean isOfAllKeys = other.calls.stream().anyMatch(call -> call.row().isOfAllKeys());
     return other.calls.stream()
-        .filter(
-            call ->
-                isOfAllKeys
-                    || (clusterVersion < ClusterVersion.UNIQUE_PAGE_IDS
-                        && call.row().name().equals("copy"))
-                    || (call.row().isWrite() && call.row().group().equals("stream")))
-        .anyMatch(
-            call ->
-                call.row().across() == Across.PATTERNS
-                    || !Collections.disjoint(call.keys(), watched));
+        .filter(call ->
+            isOfAllKeys
+                || (clusterVersion < ClusterVersion.UNIQUE_PAGE_IDS
+                    && call.row().name().equals("copy"))
+                || (call.row().isWrite() && call.row().group().equals("stream")))
+        .anyMatch(call ->
+            call.row().across() == Across.PATTERNS || !Collections.disjoint(call.keys(), watched));
   }
 
   private static boolean endsBefore(Operation first, Operation second) {

@@ -122,12 +122,11 @@ final class FullCluster implements ScaleCluster {
   public void countInto(Traffic traffic) {
     world
         .network()
-        .tapEnds(
-            (from, packet) -> {
-              if (packet.kind() != Frame.GOSSIP) {
-                traffic.count(id(from), id(from.other()), packet.kind(), packet.length());
-              }
-            });
+        .tapEnds((from, packet) -> {
+          if (packet.kind() != Frame.GOSSIP) {
+            traffic.count(id(from), id(from.other()), packet.kind(), packet.length());
+          }
+        });
   }
 
   private static int id(SimConnection.End end) {

@@ -172,18 +172,16 @@ final class Query {
       return; // A graph's result is approximate.
     }
     int last = rows.values().stream().mapToInt(this::rank).max().orElse(0);
-    visible.forEach(
-        (key, versions) -> {
-          boolean isDue =
-              versions.stream()
-                  .allMatch(
-                      version ->
-                          matches(version) && (rows.size() < limit || rank(version.number) < last));
-          if (isDue && !rows.containsKey(key)) {
-            throw failure(
-                "a missed document", "lacks " + key + " " + numbers(versions) + " in " + rows);
-          }
-        });
+    visible.forEach((key, versions) -> {
+      boolean isDue =
+          versions.stream()
+              .allMatch(version ->
+                  matches(version) && (rows.size() < limit || rank(version.number) < last));
+      if (isDue && !rows.containsKey(key)) {
+        throw failure(
+            "a missed document", "lacks " + key + " " + numbers(versions) + " in " + rows);
+      }
+    });
   }
 
   private static List<Integer> numbers(List<Version> versions) {

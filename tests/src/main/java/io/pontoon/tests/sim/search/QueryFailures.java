@@ -70,10 +70,9 @@ final class QueryFailures {
     return running.stream()
         .max(Comparator.comparingLong(Replica::lastIndex))
         .map(Replica::config)
-        .filter(
-            config ->
-                2 * running.stream().filter(each -> config.isVoter(each.replica())).count()
-                    > config.voterCount())
+        .filter(config ->
+            2 * running.stream().filter(each -> config.isVoter(each.replica())).count()
+                > config.voterCount())
         .isPresent();
   }
 

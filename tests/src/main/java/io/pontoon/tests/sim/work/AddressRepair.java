@@ -62,11 +62,10 @@ public final class AddressRepair {
     List<SimNode> largest = largestLinkedSet(relays);
     return nodes.stream()
         .filter(node -> !largest.contains(node))
-        .filter(
-            node ->
-                relays.contains(node)
-                    || largest.stream()
-                        .noneMatch(other -> node.hasSeed(other) || areLinked(node, other)))
+        .filter(node ->
+            relays.contains(node)
+                || largest.stream()
+                    .noneMatch(other -> node.hasSeed(other) || areLinked(node, other)))
         .toList();
   }
 
@@ -104,10 +103,8 @@ public final class AddressRepair {
 
   private static boolean reaches(List<SimNode> from, List<SimNode> to, boolean asksSeeds) {
     return from.stream()
-        .anyMatch(
-            node ->
-                to.stream()
-                    .anyMatch(
-                        other -> node.hasAddressOf(other) || (asksSeeds && node.hasSeed(other))));
+        .anyMatch(node ->
+            to.stream()
+                .anyMatch(other -> node.hasAddressOf(other) || (asksSeeds && node.hasSeed(other))));
   }
 }

@@ -313,13 +313,12 @@ final class Journal {
     checkExpiring();
     history
         .byKey()
-        .forEach(
-            (key, operations) -> {
-              String wrong = PipelineOrder.find(operations);
-              if (wrong != null) {
-                throw new SimFailure("pipeline order", wrong);
-              }
-            });
+        .forEach((key, operations) -> {
+          String wrong = PipelineOrder.find(operations);
+          if (wrong != null) {
+            throw new SimFailure("pipeline order", wrong);
+          }
+        });
     if (world.plan().levels()) {
       new LevelJudge(world, history, expiring, handovers).check();
       return;

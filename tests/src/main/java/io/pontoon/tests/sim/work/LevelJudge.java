@@ -80,15 +80,13 @@ final class LevelJudge {
   }
 
   private void checkOrder(Set<ReadLevel> levels) {
-    histories.forEach(
-        (key, history) -> {
-          switch (order(history, o -> levels.contains(o.demand().level()))) {
-            case Verdict.Right() -> {}
-            case Verdict.Wrong wrong ->
-                throw new SimFailure(name(wrong, history, levels), wrong.why());
-            case Verdict.Undecided(String why) -> world.undecided(key + ": " + why);
-          }
-        });
+    histories.forEach((key, history) -> {
+      switch (order(history, o -> levels.contains(o.demand().level()))) {
+        case Verdict.Right() -> {}
+        case Verdict.Wrong wrong -> throw new SimFailure(name(wrong, history, levels), wrong.why());
+        case Verdict.Undecided(String why) -> world.undecided(key + ": " + why);
+      }
+    });
   }
 
   /** Of what writes, and of these reads. */

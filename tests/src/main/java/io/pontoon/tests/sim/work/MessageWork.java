@@ -271,48 +271,41 @@ final class MessageWork {
 
     private Call subscribe(Topic topic) {
       subscribing = new Call(topic.prefix + "SUBSCRIBE", topic.name);
-      return subscribing.then(
-          confirmation -> {
-            Subscription subscription = new Subscription();
-            subscription.topic = topic;
-            subscription.from = world.now();
-            subscriptions.add(subscription);
-            current.put(topic.channel, subscription);
-          });
+      return subscribing.then(confirmation -> {
+        Subscription subscription = new Subscription();
+        subscription.topic = topic;
+        subscription.from = world.now();
+        subscriptions.add(subscription);
+        current.put(topic.channel, subscription);
+      });
     }
 
     /** At its deadline it is confirmed without the messages that are still under way. */
     private Call unsubscribe(Topic topic) {
       Call call = new Call(topic.prefix + "UNSUBSCRIBE", topic.name);
       long deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;
-      return call.then(
-          confirmation ->
-              current.remove(topic.channel).completeUntil =
-                  areNodesAlone() && call.doneAt - call.sentAt < deadline / 2 ? call.sentAt : 0);
+      return call.then(confirmation ->
+          current.remove(topic.channel).completeUntil =
+              areNodesAlone() && call.doneAt - call.sentAt < deadline / 2 ? call.sentAt : 0);
     }
 
     /** Reads a key that is being written, or will be soon. */
     private Call cache(SimRandom chance) {
       String key = key(Math.max(0, keys - 3 + chance.below(8)));
       return new Call("GET", key, chance.chance(0.3) ? "ANY" : "STRONG")
-          .then(
-              value -> {
-                if (tracks && value.text() == null) {
-                  cachedAsMissing.add(key);
-                }
-              });
+          .then(value -> {
+            if (tracks && value.text() == null) {
+              cachedAsMissing.add(key);
+            }
+          });
     }
 
     private Call find(String key) {
       return new Call("GET", key)
-          .then(
-              value ->
-                  checks.add(
-                      () ->
-                          require(
-                              value.text() != null || !wasSet(key),
-                              "a message before its write",
-                              key)));
+          .then(value ->
+              checks.add(() ->
+                  require(
+                      value.text() != null || !wasSet(key), "a message before its write", key)));
     }
 
     @Override
@@ -329,12 +322,10 @@ final class MessageWork {
         parts
             .getLast()
             .elements()
-            .forEach(
-                key ->
-                    world
-                        .coverage()
-                        .count(
-                            RareEvent.CACHED_KEY_INVALIDATED, cachedAsMissing.remove(key.text())));
+            .forEach(key ->
+                world
+                    .coverage()
+                    .count(RareEvent.CACHED_KEY_INVALIDATED, cachedAsMissing.remove(key.text())));
       }
       return true;
     }

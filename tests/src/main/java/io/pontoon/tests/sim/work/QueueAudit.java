@@ -198,16 +198,15 @@ final class QueueAudit {
   private Optional<Violation> read(Map<String, String> reads, Map<String, List<String>> contents) {
     List<PendingCommand> commands = new ArrayList<>();
     contents.clear();
-    reads.forEach(
-        (key, line) ->
-            commands.add(
-                new Exchange(
-                    line,
-                    reply -> {
-                      if (!reply.isError()) {
-                        contents.put(key, QueueKeys.elements(reply));
-                      }
-                    })));
+    reads.forEach((key, line) ->
+        commands.add(
+            new Exchange(
+                line,
+                reply -> {
+                  if (!reply.isError()) {
+                    contents.put(key, QueueKeys.elements(reply));
+                  }
+                })));
     execute(commands);
     return contents.size() == reads.size()
         ? Optional.empty()

@@ -48,14 +48,13 @@ final class FakeState implements MirrorState {
 
   /** Adds a batch that sets these keys and values. */
   void set(String... pairs) {
-    then(
-        sink -> {
-          for (int i = 0; i < pairs.length; i += 2) {
-            keys.put(pairs[i], pairs[i + 1]);
-            write(sink, "SET", pairs[i], pairs[i + 1]);
-          }
-          sink.commit();
-        });
+    then(sink -> {
+      for (int i = 0; i < pairs.length; i += 2) {
+        keys.put(pairs[i], pairs[i + 1]);
+        write(sink, "SET", pairs[i], pairs[i + 1]);
+      }
+      sink.commit();
+    });
   }
 
   static void write(BatchSink sink, String... command) throws IOException {
@@ -131,14 +130,13 @@ final class FakeState implements MirrorState {
 
   /** Appends to a key at every poll, so that it never stays the same. */
   void keepAppending(String key) {
-    then(
-        sink -> {
-          keys.merge(key, "x", String::concat);
-          write(sink, "APPEND", key, "x");
-          sink.commit();
-          then(_ -> LockSupport.parkNanos(1_000_000));
-          keepAppending(key);
-        });
+    then(sink -> {
+      keys.merge(key, "x", String::concat);
+      write(sink, "APPEND", key, "x");
+      sink.commit();
+      then(_ -> LockSupport.parkNanos(1_000_000));
+      keepAppending(key);
+    });
   }
 
   @Override

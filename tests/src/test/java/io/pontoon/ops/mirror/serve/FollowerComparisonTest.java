@@ -101,11 +101,10 @@ class FollowerComparisonTest {
 
       client.ask("MIRROR", "HOLD", "200");
       rig.state.set("b", "1");
-      MirrorRig.until(
-          () -> {
-            client.ask("MIRROR", "HOLD", "200");
-            return rig.metric(MetricName.MIRROR_BATCHES) == 2;
-          });
+      MirrorRig.until(() -> {
+        client.ask("MIRROR", "HOLD", "200");
+        return rig.metric(MetricName.MIRROR_BATCHES) == 2;
+      });
     }
   }
 }

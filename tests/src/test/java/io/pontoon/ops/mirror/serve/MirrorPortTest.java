@@ -94,12 +94,11 @@ class MirrorPortTest {
     RespConnection replica = replica();
     assertBegins("+FULLRESYNC", replica.readHead());
     MirrorRig.dump(replica);
-    rig.state.then(
-        sink -> {
-          FakeState.write(sink, "SET", "a", "1");
-          rig.state.isTargetSpecific = true;
-          sink.commit();
-        });
+    rig.state.then(sink -> {
+      FakeState.write(sink, "SET", "a", "1");
+      rig.state.isTargetSpecific = true;
+      sink.commit();
+    });
     assertBatch(feed, "a", "1");
     assertEquals(1, rig.metric(MetricName.MIRROR_DROPPED_FOLLOWERS));
     assertThrows(RuntimeException.class, replica::read);
@@ -180,11 +179,10 @@ class MirrorPortTest {
     RespConnection follower = rig.follower();
     String id = rig.info("master_replid");
     CompletableFuture<Void> written = new CompletableFuture<>();
-    rig.state.then(
-        sink -> {
-          FakeState.write(sink, "SET", "half", "x".repeat(1 << 20));
-          written.complete(null);
-        });
+    rig.state.then(sink -> {
+      FakeState.write(sink, "SET", "half", "x".repeat(1 << 20));
+      written.complete(null);
+    });
     written.join();
     rig.tick(1);
     assertEquals(List.of("PING"), follower.read().texts());
@@ -220,11 +218,10 @@ class MirrorPortTest {
     String filtered = functions.readToEnd();
     assertTrue(filtered.contains(FakeState.LIBRARY) && !filtered.contains("value"), filtered);
     assertEquals(1, rig.state.dumps.get());
-    MirrorRig.until(
-        () -> {
-          rig.tick(1);
-          return rig.files("mirror-dump") == 0;
-        });
+    MirrorRig.until(() -> {
+      rig.tick(1);
+      return rig.files("mirror-dump") == 0;
+    });
   }
 
   @Test
@@ -297,11 +294,10 @@ class MirrorPortTest {
     rig.tick(1);
     assertEquals(1, rig.metric(MetricName.MIRROR_FOLLOWERS), "clients of SYNC never acknowledge");
     rig.set("a", LARGE);
-    MirrorRig.until(
-        () -> {
-          rig.tick(Feed.TIMEOUT_TICKS);
-          return rig.metric(MetricName.MIRROR_DROPPED_FOLLOWERS) == 2;
-        });
+    MirrorRig.until(() -> {
+      rig.tick(Feed.TIMEOUT_TICKS);
+      return rig.metric(MetricName.MIRROR_DROPPED_FOLLOWERS) == 2;
+    });
   }
 
   @Test
@@ -375,11 +371,10 @@ class MirrorPortTest {
     start(Map.of());
     RespConnection follower = rig.follower();
     rig.set("a", LARGE);
-    rig.state.then(
-        sink -> {
-          FakeState.write(sink, "SET", "half", "1");
-          throw new IOException("damaged");
-        });
+    rig.state.then(sink -> {
+      FakeState.write(sink, "SET", "half", "1");
+      throw new IOException("damaged");
+    });
     assertEquals("damaged", rig.failure.join().getMessage());
     CompletableFuture<Void> stopped = rig.stop();
     assertBatch(follower, "a", LARGE);

@@ -62,13 +62,12 @@ class RealFollowersTest {
       assertEquals(3 << 20, replica.ask("STRLEN", "large").number());
 
       // The replica's link ends after the first command of the batch; it must not run twice.
-      rig.state.then(
-          sink -> {
-            FakeState.write(sink, "INCR", "count");
-            FakeState.write(sink, "SET", "large", "y".repeat(1 << 20));
-            breakLinkAfterNextChunk(rig);
-            sink.commit();
-          });
+      rig.state.then(sink -> {
+        FakeState.write(sink, "INCR", "count");
+        FakeState.write(sink, "SET", "large", "y".repeat(1 << 20));
+        breakLinkAfterNextChunk(rig);
+        sink.commit();
+      });
       MirrorRig.until(() -> "y".equals(replica.call("GETRANGE", "large", "0", "0").text()));
       assertEquals("1", replica.ask("GET", "count").text());
       assertEquals(1, rig.mirror.metrics().getFirst().count(MetricName.MIRROR_SYNCS, "partial"));

@@ -132,13 +132,12 @@ final class CountedWorkTest {
   @Test
   void countedWorkGrowsWithTheInput() {
     List<String> wrong = new ArrayList<>();
-    small.forEach(
-        (input, cost) -> {
-          long more = large.get(input).steps();
-          if (input.isConstant() ? more != cost.steps() : more <= cost.steps()) {
-            wrong.add(cost.steps() + " and " + more + " steps: " + input);
-          }
-        });
+    small.forEach((input, cost) -> {
+      long more = large.get(input).steps();
+      if (input.isConstant() ? more != cost.steps() : more <= cost.steps()) {
+        wrong.add(cost.steps() + " and " + more + " steps: " + input);
+      }
+    });
     assertEquals("", String.join("\n", wrong));
   }
 
@@ -146,12 +145,11 @@ final class CountedWorkTest {
   void writesCountTheSameWithAnotherHashSeed() {
     List<String> wrong = new ArrayList<>();
     measure(SMALL, 2)
-        .forEach(
-            (input, cost) -> {
-              if (cost.isWrite() && cost.steps() != small.get(input).steps()) {
-                wrong.add(input.toString());
-              }
-            });
+        .forEach((input, cost) -> {
+          if (cost.isWrite() && cost.steps() != small.get(input).steps()) {
+            wrong.add(input.toString());
+          }
+        });
     assertEquals(List.of(), wrong);
   }
 }

@@ -214,12 +214,11 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
   void eachPageOfARestoreGoesWrongInTurn() throws IOException {
     writeHistory();
     for (Point point : points) {
-      forEachPage(
-          what -> {
-            if (!restores(point, what)) {
-              lies.add(what + ": " + point.name() + " fails, although its objects can be read");
-            }
-          });
+      forEachPage(what -> {
+        if (!restores(point, what)) {
+          lies.add(what + ": " + point.name() + " fails, although its objects can be read");
+        }
+      });
     }
     objects.pageFaults = Optional::empty;
     String last = objects.objects.lastKey();
@@ -249,18 +248,17 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     NavigableMap<String, byte[]> intact = new TreeMap<>(objects.objects);
     long last = catalog().ranges().getLast().logs().getLast().sequence();
 
-    forEachPage(
-        what -> {
-          assertDoesNotThrow(() -> startRun(this::connect));
-          assertDoesNotThrow(this::store);
-          objects.objects.keySet().removeAll(intact.keySet());
-          String first = objects.objects.firstKey();
-          if (!first.contains(LogName.prefix(last + 1))) {
-            lies.add(what + ": object " + last + " is followed by " + first);
-          }
-          objects.objects.clear();
-          objects.objects.putAll(intact);
-        });
+    forEachPage(what -> {
+      assertDoesNotThrow(() -> startRun(this::connect));
+      assertDoesNotThrow(this::store);
+      objects.objects.keySet().removeAll(intact.keySet());
+      String first = objects.objects.firstKey();
+      if (!first.contains(LogName.prefix(last + 1))) {
+        lies.add(what + ": object " + last + " is followed by " + first);
+      }
+      objects.objects.clear();
+      objects.objects.putAll(intact);
+    });
   }
 
   @Test
@@ -385,10 +383,8 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
 
   private void checkHistory(String what, long began) throws IOException {
     points.add(latest());
-    points.forEach(
-        point ->
-            lies.addAll(
-                restores(point, what) ? List.of() : List.of(what + " loses " + point.name())));
+    points.forEach(point ->
+        lies.addAll(restores(point, what) ? List.of() : List.of(what + " loses " + point.name())));
     for (Range range : catalog().ranges()) {
       if (range.logs().getFirst().time() < began || range.end() > clocks.trueMillis() + 10) {
         lies.add(what + ": objects have wrong times");

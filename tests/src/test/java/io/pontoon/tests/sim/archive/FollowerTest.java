@@ -124,15 +124,13 @@ final class FollowerTest {
 
   private static String text(List<List<byte[]>> commands) {
     return commands.stream()
-        .map(
-            words ->
-                words.stream()
-                    .map(
-                        word ->
-                            word.length > 20 || (word.length > 0 && word[0] < ' ')
-                                ? "…"
-                                : new String(word, StandardCharsets.ISO_8859_1))
-                    .collect(Collectors.joining(" ")))
+        .map(words ->
+            words.stream()
+                .map(word ->
+                    word.length > 20 || (word.length > 0 && word[0] < ' ')
+                        ? "…"
+                        : new String(word, StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining(" ")))
         .filter(line -> !line.equals("SELECT 0"))
         .collect(Collectors.joining("; "));
   }

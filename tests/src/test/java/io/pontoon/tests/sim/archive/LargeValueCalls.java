@@ -165,11 +165,10 @@ final class LargeValueCalls {
     } else if (!templates.isEmpty() && (row.isInternal() || random.nextBoolean())) {
       return Stream.of(pick(templates).split(" ")).map(this::expand).toList();
     }
-    sampler.prefer(
-        (_, argument) ->
-            argument.type().equals("key") && row.group().equals("generic")
-                ? sampler.key(pick(List.copyOf(groups)))
-                : null);
+    sampler.prefer((_, argument) ->
+        argument.type().equals("key") && row.group().equals("generic")
+            ? sampler.key(pick(List.copyOf(groups)))
+            : null);
     return row.isInternal() ? List.of() : sampler.next(row);
   }
 

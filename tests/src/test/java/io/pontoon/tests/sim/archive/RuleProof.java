@@ -323,17 +323,16 @@ final class RuleProof implements AutoCloseable {
     }
     Map<Key, PlainFollower.Value> own = PlainFollower.values(replica.dump(), 0);
     PlainFollower.values(new RdbInput(dump.toByteArray(), 0, dump.size(), Integer.MAX_VALUE), 0)
-        .forEach(
-            (key, source) -> {
-              PlainFollower.Value value = own.remove(key);
-              assertTrue(
-                  value != null
-                      && value.expireAt() == source.expireAt()
-                      && value.summary().isAlike(source.summary()),
-                  () ->
-                      "%s differs after %s with -Dtest.seed=%d"
-                          .formatted(key, callOfKey.get(key.toString()), TestSeed.VALUE));
-            });
+        .forEach((key, source) -> {
+          PlainFollower.Value value = own.remove(key);
+          assertTrue(
+              value != null
+                  && value.expireAt() == source.expireAt()
+                  && value.summary().isAlike(source.summary()),
+              () ->
+                  "%s differs after %s with -Dtest.seed=%d"
+                      .formatted(key, callOfKey.get(key.toString()), TestSeed.VALUE));
+        });
     assertNull(own.keySet().stream().findAny().orElse(null), "only the follower has this key");
   }
 

@@ -77,11 +77,10 @@ final class LargeValuesTest extends Scenario {
           () ->
               world.watch().replicasOf(group).stream()
                   .map(replica -> ((KeyspaceStateMachine) replica.machine()).keyspace())
-                  .allMatch(
-                      keys ->
-                          keys.walk().slotEntries(slotOf(source))
-                                  + keys.walk().slotEntries(slotOf(target))
-                              == 0));
+                  .allMatch(keys ->
+                      keys.walk().slotEntries(slotOf(source))
+                              + keys.walk().slotEntries(slotOf(target))
+                          == 0));
     }
     world.watch().checkEqual();
   }
@@ -177,9 +176,8 @@ final class LargeValuesTest extends Scenario {
           "replicas of group " + group + " without the index",
           () ->
               world.watch().replicasOf(group).stream()
-                  .map(
-                      replica ->
-                          ((KeyspaceStateMachine) replica.machine()).settings().indexes().write())
+                  .map(replica ->
+                      ((KeyspaceStateMachine) replica.machine()).settings().indexes().write())
                   .allMatch(catalog -> SearchKey.indexesAt(catalog) == catalog.length));
     }
     nothingIsLeft();

@@ -86,15 +86,14 @@ final class RaftSimulationTest {
   @TestFactory
   Stream<DynamicTest> givenSeedIsReplayed() {
     return Stream.ofNullable(Long.getLong("sim.seed"))
-        .map(
-            seed ->
-                DynamicTest.dynamicTest(
-                    "seed " + seed,
-                    () -> {
-                      run(seed, false);
-                      run(seed, true);
-                      requireNoFailure(Outcome.of(SimWorld.of(seed, SimOptions.Focus.LOST_DISKS)));
-                    }));
+        .map(seed ->
+            DynamicTest.dynamicTest(
+                "seed " + seed,
+                () -> {
+                  run(seed, false);
+                  run(seed, true);
+                  requireNoFailure(Outcome.of(SimWorld.of(seed, SimOptions.Focus.LOST_DISKS)));
+                }));
   }
 
   @ParameterizedTest

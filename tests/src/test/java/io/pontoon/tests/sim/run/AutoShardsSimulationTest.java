@@ -74,9 +74,8 @@ final class AutoShardsSimulationTest {
       root.setLevel(level);
     }
     Set<String> decided = new TreeSet<>();
-    log.list.forEach(
-        line ->
-            decided.add(line.getFormattedMessage().replaceFirst("placement: (\\S+ \\S+).*", "$1")));
+    log.list.forEach(line ->
+        decided.add(line.getFormattedMessage().replaceFirst("placement: (\\S+ \\S+).*", "$1")));
     return decided;
   }
 }

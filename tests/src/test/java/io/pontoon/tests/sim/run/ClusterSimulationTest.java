@@ -98,11 +98,10 @@ final class ClusterSimulationTest {
   private static void oneSeedIsOneHistory(List<Simulation.Outcome> outcomes) {
     List<Simulation.Outcome> some = outcomes.subList(0, Math.min(TURNS.size(), WORLDS / 10));
     some.parallelStream()
-        .forEach(
-            before -> {
-              Simulation.Outcome again = Simulation.run(before.seed(), settingsOf(before.seed()));
-              assertEquals(before.hash(), again.hash(), before.seed() + " differs from itself");
-            });
+        .forEach(before -> {
+          Simulation.Outcome again = Simulation.run(before.seed(), settingsOf(before.seed()));
+          assertEquals(before.hash(), again.hash(), before.seed() + " differs from itself");
+        });
     assertEquals(WORLDS, outcomes.stream().map(Simulation.Outcome::hash).distinct().count());
   }
 

@@ -121,10 +121,8 @@ final class SearchAvailabilityTest extends SearchScenario {
       String key = "d:" + writer;
       String pipeline =
           IntStream.range(0, 24)
-              .mapToObj(
-                  n ->
-                      "HSET %s:%d n %d%s; APPEND log%s %d"
-                          .formatted(key, n, n, padding, key, n % 10))
+              .mapToObj(n ->
+                  "HSET %s:%d n %d%s; APPEND log%s %d".formatted(key, n, n, padding, key, n % 10))
               .collect(Collectors.joining("; "));
       ask(router(1 + writer % 2), pipeline + "; GET log" + key, "$012345678901234567890123");
     }

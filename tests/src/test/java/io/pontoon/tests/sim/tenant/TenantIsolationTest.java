@@ -206,12 +206,11 @@ class TenantIsolationTest extends TenantScenario {
             database == 0 ? "DEL " + key : "SELECT " + database + "; DEL " + key + "; SELECT 0");
       }
     }
-    KEYS.forEach(
-        (key, line) -> {
-          if (each.names(key) || (key.equals("hash") && each.names("index"))) {
-            lines.add(line.replace("LONG", LONG));
-          }
-        });
+    KEYS.forEach((key, line) -> {
+      if (each.names(key) || (key.equals("hash") && each.names("index"))) {
+        lines.add(line.replace("LONG", LONG));
+      }
+    });
     if (!lines.isEmpty()) {
       owner.run(String.join("; ", lines));
     }
@@ -223,14 +222,13 @@ class TenantIsolationTest extends TenantScenario {
 
   private List<String> words(String command, String previous) {
     return Connection.words(command).stream()
-        .map(
-            word ->
-                switch (word) {
-                  case "PREVIOUS" -> previous;
-                  case "SHA" -> others.sha1();
-                  case "CURSOR" -> others.cursor();
-                  default -> word.replace("LONG", LONG);
-                })
+        .map(word ->
+            switch (word) {
+              case "PREVIOUS" -> previous;
+              case "SHA" -> others.sha1();
+              case "CURSOR" -> others.cursor();
+              default -> word.replace("LONG", LONG);
+            })
         .toList();
   }
 

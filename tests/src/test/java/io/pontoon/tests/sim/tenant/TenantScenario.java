@@ -68,10 +68,8 @@ abstract class TenantScenario extends Scenario {
     return world.watch().map().groups().stream()
         .map(GroupInfo::id)
         .filter(id -> id != GroupInfo.META)
-        .map(
-            id ->
-                (KeyspaceStateMachine)
-                    leader(id).core().lanes().of(id).replicas().find(id).machine())
+        .map(id ->
+            (KeyspaceStateMachine) leader(id).core().lanes().of(id).replicas().find(id).machine())
         .toList();
   }
 

@@ -195,11 +195,10 @@ final class ColdDataTest extends TierScenario {
     write(0, 100);
     audit();
 
-    node.restartWith(
-        config ->
-            config
-                .with(NodeConfig.MEMORY_MAX, MEMORY_MAX)
-                .with(NodeConfig.TIERING_DATA_MAX, 3 * DATA_BYTES));
+    node.restartWith(config ->
+        config
+            .with(NodeConfig.MEMORY_MAX, MEMORY_MAX)
+            .with(NodeConfig.TIERING_DATA_MAX, 3 * DATA_BYTES));
     await("the restart", () -> node.core() != null);
     assertMostlyCold();
     read(0, KEYS);

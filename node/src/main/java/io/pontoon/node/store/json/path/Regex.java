@@ -176,11 +176,8 @@ final class Regex {
         CHARACTER
             .matcher(pattern)
             .results()
-            .mapToInt(
-                c ->
-                    c.group(1) != null
-                        ? Integer.parseInt(c.group(1), 16)
-                        : c.group(2).codePointAt(0))
+            .mapToInt(c ->
+                c.group(1) != null ? Integer.parseInt(c.group(1), 16) : c.group(2).codePointAt(0))
             .toArray();
     for (int i = 0; i < points.length; i++) {
       boolean endsRange = i >= 2 && points[i - 1] == '-';

@@ -7,7 +7,6 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.catalog.IndexEntry;
-import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.ClientReads;
@@ -76,10 +75,6 @@ final class CatalogCache {
 
   SearchCatalog current() {
     return current;
-  }
-
-  boolean hasDraft(long transaction) {
-    return drafts.containsKey(transaction);
   }
 
   /** The catalog that a transaction will probably read. */
@@ -204,8 +199,7 @@ final class CatalogCache {
 
   private void read(Consumer<SearchCatalog> then, Runnable failed) {
     CatalogRead.run(
-        this,
-        QueryStep.NO_TRANSACTION,
+        current,
         (command, args, replied) ->
             send(
                 loop.clusterClient().table().groupOf(SearchKey.name()),
@@ -218,7 +212,8 @@ final class CatalogCache {
                     replied.accept(reply);
                   }
                 }),
-        then);
+        then,
+        failed);
   }
 
   /** Sends the catalog to a group whose copy may be older than this one. */

@@ -120,10 +120,10 @@ final class CatalogChange implements Procedure {
 
   private void read(Planner planner, Consumer<byte[]> result) {
     CatalogRead.run(
-        context.catalog,
-        planner.transaction(),
+        context.catalog.expectedBy(planner.transaction()),
         (command, args, then) -> planner.call(context.table.find(command), 0, args, true, then),
-        current -> write(planner, current, result));
+        current -> write(planner, current, result),
+        () -> planner.retry(0, CatalogRead.UNREADABLE));
   }
 
   private void write(Planner planner, SearchCatalog before, Consumer<byte[]> result) {

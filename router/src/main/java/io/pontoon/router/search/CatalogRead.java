@@ -3,6 +3,7 @@ package io.pontoon.router.search;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.search.catalog.CatalogLog;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.router.cluster.reply.Failure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,41 +15,60 @@ final class CatalogRead {
     void execute(String command, Args args, Consumer<byte[]> then);
   }
 
+  /** Other routers' changes have spoiled each attempt, or the stored value is really damaged. */
+  static final Failure UNREADABLE =
+      Failure.of("BUSY no consistent search catalog could be read; not executed, try again");
+
   private CatalogRead() {}
 
   /**
-   * Reads the catalog as a transaction sees it. If the transaction has written the catalog, nothing
-   * may follow its own record. A trial finds more only if that record has overwritten part of
-   * another router's, and then the attempt cannot commit.
+   * Reads the catalog.
+   *
+   * @param damaged runs if the value cannot be decoded. A transaction must then begin again: its
+   *     trial has repeated its own write over a part of another router's newer record, so this
+   *     attempt cannot commit anyway
    */
   static void run(
-      CatalogCache cache, long transaction, Reader reader, Consumer<SearchCatalog> then) {
-    SearchCatalog known = cache.expectedBy(transaction);
+      SearchCatalog known, Reader reader, Consumer<SearchCatalog> then, Runnable damaged) {
     CatalogLog log = known.log();
-    int last = cache.hasDraft(transaction) ? log.end() - 1 : log.start() + CatalogLog.BYTES_MAX;
     if (!log.hasRecords()) {
-      readWhole(reader, then);
+      readWhole(reader, then, damaged);
       return;
     }
     reader.execute(
         "getrange",
         SearchCall.keyAnd(
             SearchCall.bytes(Integer.toString(log.tagOffset())),
-            SearchCall.bytes(Integer.toString(last))),
+            SearchCall.bytes(Integer.toString(log.start() + CatalogLog.BYTES_MAX))),
         reply -> {
-          SearchCatalog current = CatalogLog.continued(known, SearchCall.bulk(reply), 0);
+          SearchCatalog current;
+          try {
+            current = CatalogLog.continued(known, SearchCall.bulk(reply), 0);
+          } catch (IllegalArgumentException _) {
+            damaged.run();
+            return;
+          }
           if (current == null) {
-            readWhole(reader, then);
+            readWhole(reader, then, damaged);
           } else {
             then.accept(current);
           }
         });
   }
 
-  private static void readWhole(Reader reader, Consumer<SearchCatalog> then) {
+  private static void readWhole(Reader reader, Consumer<SearchCatalog> then, Runnable damaged) {
     reader.execute(
         "get",
         SearchCall.keyAnd(),
-        reply -> then.accept(SearchCatalog.decode(SearchCall.bulk(reply))));
+        reply -> {
+          SearchCatalog current;
+          try {
+            current = SearchCatalog.decode(SearchCall.bulk(reply));
+          } catch (IllegalArgumentException _) {
+            damaged.run();
+            return;
+          }
+          then.accept(current);
+        });
   }
 }

@@ -423,8 +423,7 @@ public final class SearchCall {
 
   private void readCatalog() {
     CatalogRead.run(
-        context.catalog,
-        port.transaction(),
+        context.catalog.expectedBy(port.transaction()),
         this::execute,
         current -> {
           catalog = current;
@@ -433,6 +432,13 @@ public final class SearchCall {
             context.catalog.adopt(catalog);
           }
           runHandler();
+        },
+        () -> {
+          if (isInTransaction()) {
+            port.retryTransaction(CatalogRead.UNREADABLE);
+          } else {
+            fail(CatalogRead.UNREADABLE.text());
+          }
         });
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.search;
 
 import io.pontoon.tests.sim.Scenario;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,5 +28,22 @@ final class ConcurrentCatalogChangesTest extends Scenario {
       judge();
     }
     check("FT.DICTDEL own first a0 b" + (ROUNDS - 1), ":3");
+  }
+
+  /** Changes that wait at one router share a plan, and so repeat each other's writes. */
+  @Test
+  void theChangesOfSeveralClientsOverlapALongerChange() {
+    start(1, 2, config -> config);
+    check("FT.DICTADD own first", ":1");
+    String other = "x".repeat(50);
+    for (int round = 0; round < ROUNDS; round++) {
+      for (String word : List.of("a", "b", "c", "d")) {
+        ask(router(1), "FT.DICTADD own " + word + round, ":1");
+      }
+      pass(round * MILLI / 5);
+      ask(router(2), "FT.DICTADD other " + other + round, ":1");
+      judge();
+    }
+    check("FT.DICTDEL own first a0 d" + (ROUNDS - 1), ":3");
   }
 }

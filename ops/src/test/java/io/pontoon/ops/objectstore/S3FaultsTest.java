@@ -102,7 +102,7 @@ class S3FaultsTest {
     "507, XMinioStorageFull, FULL, free space, 1",
     "403, QuotaExceeded, FULL, quota, 1",
     "403, AccessDenied, DENIED, s3:PutObject, 1",
-    "400, ExpiredToken, DENIED, expired, 1",
+    "400, ExpiredToken, DENIED, expired, 3",
     "301, PermanentRedirect, INVALID, archive.region, 1",
     "404, NoSuchBucket, INVALID, create it, 1",
     "500, InternalError, UNAVAILABLE, health, 3"

@@ -40,6 +40,7 @@ final class SystemMapping implements FileMapping {
     this.address = address;
   }
 
+  @SuppressWarnings("MustBeClosedChecker") // The mapping owns the arena, and closes it.
   static SystemMapping of(Path path, FileChannel channel, long size, boolean isWritable)
       throws IOException {
     Arena arena = Arena.ofShared();

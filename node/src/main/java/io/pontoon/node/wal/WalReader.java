@@ -67,7 +67,7 @@ public final class WalReader {
     GroupState state = groups.find(group);
     GroupState.Span span = state == null ? null : state.locate(first);
     if (span == null || !disk.exists(span.segment().name)) {
-      return List.of();
+      return new ArrayList<>();
     }
     usedAt = clock.monotonicNanos();
     Segment segment = span.segment();

@@ -178,7 +178,7 @@ public final class TargetFit implements Snapshots.Keys {
       Script library = Script.library(code);
       Set<String> names = new HashSet<>(Set.of("library " + library.libraryName()));
       library.functions().forEach(each -> names.add(each.name().toLowerCase(Locale.ROOT)));
-      return names;
+      return Set.copyOf(names);
     } catch (ScriptException invalid) {
       return Set.of(); // It does not compile here; the cluster decides.
     }

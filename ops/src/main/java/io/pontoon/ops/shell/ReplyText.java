@@ -52,10 +52,10 @@ final class ReplyText {
   private static List<String> lines(Reply reply, boolean pairs) {
     List<Reply> parts = reply.parts();
     if (parts == null) {
-      return List.of(scalar(reply));
+      return new ArrayList<>(List.of(scalar(reply)));
     }
     if (parts.isEmpty()) {
-      return List.of("(empty)");
+      return new ArrayList<>(List.of("(empty)"));
     }
     boolean named = (pairs || reply.type() == '%') && parts.size() % 2 == 0;
     List<String> labels = new ArrayList<>();

@@ -36,7 +36,7 @@ public final class CommandReader {
       while (first != '\n') {
         first = in.readByte();
       }
-      return List.of();
+      return new ArrayList<>();
     }
     int count = number(first, '*', in);
     List<byte[]> words = new ArrayList<>(Math.min(count, 1 << 10));

@@ -88,7 +88,7 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
   /** Divides the slots into at most {@code parts} parts. */
   List<GroupSlots> split(int parts) {
     if (parts == 1) {
-      return List.of(this);
+      return new ArrayList<>(List.of(this));
     }
     int[] all = slots.stream().toArray();
     int size = Math.ceilDiv(count, parts);

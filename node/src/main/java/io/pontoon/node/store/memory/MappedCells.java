@@ -150,7 +150,7 @@ public final class MappedCells {
   /** The cells that should go cold now: the idle ones, and the idlest beyond the bound. */
   public List<Mapped> due() {
     if (bytes == 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     seal();
     List<Mapped> candidates = new ArrayList<>();

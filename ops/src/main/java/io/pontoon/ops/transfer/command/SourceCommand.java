@@ -327,7 +327,7 @@ public final class SourceCommand {
   /** The keys that the command names; empty if Pontoon does not know it. */
   public List<Key> keys(long database) {
     if (spec == null) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<byte[]> arguments = new ArrayList<>(words.subList(1, words.size()));
     arguments.replaceAll(word -> word.length > KEY_SEARCH_MAX ? new byte[0] : word);

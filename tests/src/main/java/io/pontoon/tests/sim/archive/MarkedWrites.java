@@ -126,7 +126,7 @@ final class MarkedWrites implements Work {
       before = set;
       pipeline.add(set);
     }
-    return pipeline;
+    return List.copyOf(pipeline);
   }
 
   /** A write of a key, followed by a flush. The key's value is the number of that flush. */

@@ -78,7 +78,7 @@ final class Writer implements Work {
     } else {
       commands.add(new Write(both, "EXEC"));
     }
-    return commands;
+    return List.copyOf(commands);
   }
 
   private Version next(Document document, SimRandom random) {

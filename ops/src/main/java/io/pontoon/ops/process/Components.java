@@ -30,7 +30,7 @@ import io.pontoon.router.auth.BasicAuth;
 import io.pontoon.router.auth.StartValues;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -230,7 +230,8 @@ public final class Components {
     if (port <= 0) {
       return;
     }
-    try (ServerSocket probe = new ServerSocket()) {
+    // The probe does not listen, or a waiting client would connect to it and then be refused.
+    try (Socket probe = new Socket()) {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(bind, port));
     } catch (IOException taken) {

@@ -390,7 +390,7 @@ final class GroupReads {
       }
       if (batch.isAsked()) {
         long last = batch.isHedged() ? batch.secondSentAt : batch.firstSentAt;
-        if (now - last > settings.silence() << batch.commands.silences) {
+        if (now - last > settings.silence(batch.commands.length()) << batch.commands.silences) {
           // A query has several steps within one deadline, and each would wait for it again.
           replicaSelector.silent(batch.firstNode, now + settings.deadline());
           replicaSelector.silent(batch.secondNode, now + settings.deadline());

@@ -66,6 +66,7 @@ public final class Dispatcher implements CommandDispatcher {
   private final StartOptions startOptions;
   private final ReadingForms readingForms;
   private final LargeCommands large;
+  private final TransactionCoordinator coordinator;
   private final CompoundCommand compound;
   private final CommandSpec get;
   private final CommandSpec consistency;
@@ -100,7 +101,7 @@ public final class Dispatcher implements CommandDispatcher {
     this.gate = new Gate(table, loop, redirects);
     this.handlers = new HandlerTable(table);
     FanOut fanOut = new FanOut(table, randomness);
-    TransactionCoordinator coordinator = new TransactionCoordinator(table, loop, randomness);
+    this.coordinator = new TransactionCoordinator(table, loop, randomness);
     this.routing =
         new GroupRouting(facts, loop, gate, redirects, handlers, fanOut, coordinator, randomness);
     BackupCommands backups = new BackupCommands(table, loop, coordinator.endings());
@@ -353,7 +354,7 @@ public final class Dispatcher implements CommandDispatcher {
 
   @Override
   public long queuedBytes() {
-    return routing.pipelines().bytes();
+    return Math.max(routing.pipelines().bytes(), coordinator.waitingBytes());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.pontoon.router.transaction;
 
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.KeyAllowance;
 import io.pontoon.router.cluster.reply.LargeLimits;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.TransactionCoordinator.Command;
@@ -17,13 +18,13 @@ final class CommandBatch implements Runnable {
   static final Failure TIMED_OUT =
       Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
 
-  /** The heap for each key of a block whose values are fetched or staged, about. */
-  private static final long FETCHED_KEY_HEAP = 1536;
-
-  /** The same for a block that is planned. */
+  /** The heap for each key of a block that is planned, about. */
   private static final long PLANNED_KEY_HEAP = 640;
 
-  /** That heap is not reserved, so a block takes the next path unless so many like it would fit. */
+  /**
+   * One block may exceed its {@link KeyAllowance}, so it takes the next path unless so many like it
+   * would fit the heap.
+   */
   private static final int AT_ONCE = 8;
 
   /** Executes a block again after its slots have been gathered. */
@@ -91,7 +92,7 @@ final class CommandBatch implements Runnable {
         && batch.first().isExec()
         && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
         && !parts.hasEveryKey()
-        && !limits().couldTake(AT_ONCE * FETCHED_KEY_HEAP * parts.keyCount());
+        && !limits().couldTake(AT_ONCE * KeyAllowance.FETCHED_KEY_HEAP * parts.keyCount());
   }
 
   /** The plan begins in a later turn, when no caller on the stack still holds the parts. */

@@ -2,6 +2,7 @@ package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
@@ -15,8 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Endings} tell the groups the outcome of each.
  */
 public final class TransactionCoordinator {
+  /** A transaction with so few keys takes about as much heap as its connection. */
+  private static final int UNCOUNTED_KEYS_MAX = 64;
+
+  private static final int SOME_KEYS_MAX = 1024;
 
   private final TransactionContext context;
+  private final KeyAdmission someKeys;
+  private final KeyAdmission manyKeys;
   private final Endings endings;
   private final RetryDriver<ClientTransaction> driver;
 
@@ -24,6 +31,8 @@ public final class TransactionCoordinator {
     this.context = new TransactionContext(table, loop, randomness);
     this.endings = new Endings(table, context);
     this.driver = CommandBatch.driver(endings, this::runGathered);
+    this.someKeys = new KeyAdmission(context, loop.clusterClient().large().someKeys());
+    this.manyKeys = new KeyAdmission(context, loop.clusterClient().large().manyKeys());
   }
 
   /**
@@ -33,29 +42,40 @@ public final class TransactionCoordinator {
    * @param command is kept
    */
   public void run(Submitter session, CommandSpec spec, Args command, long since, ReplySink sink) {
-    endings.sendCommits();
     NumberedWrite write =
         spec == context.compound.once() ? NumberedWrite.read(context.compound, command) : null;
-    ClientTransaction transaction =
+    Command own =
         write == null
-            ? new ClientTransaction(context, session, spec, command, null, sink)
-            : new ClientTransaction(context, session, write.spec(), write.args(), write, sink);
-    driver.run(transaction, since, !transaction.mayTakeLong());
-    transaction.dropParts(); // if it has to wait, slots may move meanwhile
+            ? new Command(session, spec, command, sink)
+            : new Command(session, write.spec(), write.args(), sink);
+    admit(List.of(own), since, (admitted, from) -> begin(alone(admitted, write), from));
   }
 
   /** Runs a block again with a new deadline, because one group would not have waited for slots. */
   private void runGathered(Command block, @Nullable NumberedWrite numbered) {
-    ClientTransaction transaction =
-        new ClientTransaction(
-            context, block.session(), block.spec(), block.args(), numbered, block.sink());
-    transaction.isGathered = true;
-    driver.run(transaction, context.loop.now(), !transaction.mayTakeLong());
-    transaction.dropParts();
+    admit(
+        List.of(block),
+        context.loop.now(),
+        (admitted, from) -> {
+          ClientTransaction transaction = alone(admitted, numbered);
+          transaction.isGathered = true;
+          begin(transaction, from);
+        });
+  }
+
+  private ClientTransaction alone(List<Command> commands, @Nullable NumberedWrite numbered) {
+    Command only = commands.getFirst();
+    return new ClientTransaction(
+        context, only.session(), only.spec(), only.args(), numbered, only.sink());
   }
 
   /** One command or MULTI block of {@link #runAsOne}; its arguments are kept. */
-  public record Command(Submitter session, CommandSpec spec, Args args, ReplySink sink) {}
+  public record Command(Submitter session, CommandSpec spec, Args args, ReplySink sink) {
+    /** Lets other transactions with many keys begin. This one must hold nothing for its keys. */
+    public void endTurn() {
+      KeyAdmission.endTurn(sink);
+    }
+  }
 
   /**
    * Executes consecutive commands of one client in one transaction, in their order. None may need
@@ -63,10 +83,40 @@ public final class TransactionCoordinator {
    * nothing was done, each sink gets {@link ReplySink#onMoved}, and may try its command alone.
    */
   public void runAsOne(List<Command> commands, long since) {
+    admit(
+        commands, since, (admitted, from) -> begin(ClientTransaction.of(context, admitted), from));
+  }
+
+  private void admit(List<Command> commands, long since, KeyAdmission.Start start) {
     endings.sendCommits();
-    ClientTransaction transaction = ClientTransaction.of(context, commands);
+    int keys = 0;
+    for (Command each : commands) {
+      keys += keyCount(each.spec(), each.args());
+    }
+    if (keys <= UNCOUNTED_KEYS_MAX) {
+      start.begin(commands, since);
+    } else {
+      (keys <= SOME_KEYS_MAX ? someKeys : manyKeys).admit(commands, keys, since, start);
+    }
+  }
+
+  private static int keyCount(CommandSpec spec, Args args) {
+    int count = 0;
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      count++;
+    }
+    return count;
+  }
+
+  private void begin(ClientTransaction transaction, long since) {
     driver.run(transaction, since, !transaction.mayTakeLong());
-    transaction.dropParts();
+    transaction.dropParts(); // if it has to wait, slots may move meanwhile
+  }
+
+  /** The heap of the commands that wait until fewer keys are in flight. */
+  public long waitingBytes() {
+    return someKeys.waitingBytes() + manyKeys.waitingBytes();
   }
 
   /** Executes as a plan what an ordinary transaction cannot execute as one group would. */

@@ -51,6 +51,8 @@ public final class LargeLimits {
   private final long oldRoom;
 
   private final long max;
+  private final KeyAllowance someKeys;
+  private final KeyAllowance manyKeys;
   private final AtomicLong taken = new AtomicLong();
   private final AtomicLong parked = new AtomicLong();
   private final AtomicLong output = new AtomicLong();
@@ -63,6 +65,18 @@ public final class LargeLimits {
     this.wholeMax = 16 * pieceBytes + pieceBytes / 8;
     this.oldRoom = Math.max(heap / 4, heap / 100 * OLD_PERCENT - IDLE_BYTES);
     this.max = Math.min(heap / 16 * 9, oldRoom);
+    this.someKeys = new KeyAllowance(heap / 16);
+    this.manyKeys = new KeyAllowance(heap / 16);
+  }
+
+  /** The allowance of transactions with some hundred keys, which must not wait for larger ones. */
+  public KeyAllowance someKeys() {
+    return someKeys;
+  }
+
+  /** The allowance of transactions with thousands of keys. */
+  public KeyAllowance manyKeys() {
+    return manyKeys;
   }
 
   public int pieceBytes() {

@@ -50,6 +50,7 @@ final class BlockGathering {
 
   /** Runs {@code then} in a later turn, when the slots are together or cannot move. */
   void gather(Command block, Runnable then) {
+    block.endTurn();
     RouteTable routes = loop.clusterClient().table();
     BitSet slots = slots(block.args(), routes);
     if (slots.isEmpty()) {

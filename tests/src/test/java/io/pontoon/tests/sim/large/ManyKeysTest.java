@@ -1,0 +1,73 @@
+package io.pontoon.tests.sim.large;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.tests.sim.Scenario;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Transactions with many keys take turns in a router with a small heap, and none fails for it. */
+@Tag("integration")
+@NullMarked
+final class ManyKeysTest extends Scenario {
+  private static final long DEADLINE = SECOND / 2;
+
+  /** The router allows about 1,300 keys in flight. */
+  private void begin(int groups) {
+    routerSettings = config -> config.with(RouterConfig.DEADLINE, (int) (DEADLINE / MILLI));
+    start(1, groups, config -> config);
+    router(1).heapBytes(32 << 20);
+    router(1).restartWithCurrentNodes();
+    pass(2 * SECOND);
+  }
+
+  private static String keys(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + i).collect(joining(" "));
+  }
+
+  /** Each needs several round trips, so that all of them together outlast the deadline. */
+  @ParameterizedTest
+  @CsvSource({
+    "1, SUNIONSTORE out <keys>, :1",
+    "2, SUNIONSTORE out <keys>, :1",
+    "2, MULTI; SUNIONSTORE out <keys>; EXEC, [:1]"
+  })
+  void theirWaitIsNotPartOfTheDeadline(int groups, String command, String reply) {
+    begin(groups);
+    check("SADD k7 a", ":1");
+    lag(router(1), leader(1), DEADLINE / 20);
+    String line = command.replace("<keys>", keys("k", 1_500));
+    for (int i = 0; i < 12; i++) {
+      ask(router(1), line, reply);
+    }
+    judge();
+  }
+
+  @Test
+  void theyWaitForEachOtherAndSmallerOnesDoNot() {
+    begin(3);
+    String unreachable = key(3);
+    String near = keys("{" + key(1) + "}", 1_400) + " " + key(2);
+    separate(router(1), leader(3));
+    Supplier<String> stuck =
+        ask(router(1), "DEL " + keys("{" + unreachable + "}", 1_400) + " " + key(1), null);
+    pass(DEADLINE / 10);
+    Supplier<String> waiting = ask(router(1), "DEL " + near, null);
+    Supplier<String> smaller =
+        ask(router(1), "DEL " + keys("{" + key(2) + "}", 100) + " {" + key(1) + "}x", null);
+    await("the smaller one", () -> smaller.get() != null);
+    assertEquals(":0", smaller.get());
+    assertNull(stuck.get());
+    assertNull(waiting.get());
+    await("the turn after a failure", () -> waiting.get() != null);
+    assertEquals(":0", waiting.get());
+  }
+}

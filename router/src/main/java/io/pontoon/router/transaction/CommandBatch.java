@@ -27,7 +27,7 @@ final class CommandBatch implements Runnable {
    */
   private static final int AT_ONCE = 8;
 
-  /** Executes a block again after its slots have been gathered. */
+  /** Executes a command or block again after its slots have been gathered. */
   interface Rerun {
     void run(Command block, @Nullable NumberedWrite numbered);
   }
@@ -71,6 +71,8 @@ final class CommandBatch implements Runnable {
       batch.split(TransactionBatch::begin);
     } else if (hasTooManyKeysToFetch(parts)) {
       planManyKeys(parts.keyCount());
+    } else if (isTooLargeToFetch(parts)) {
+      gatherOrFail(parts.keyCount());
     } else if (parts.carriesData() && !parts.hasEveryKey()) {
       begin(batch.first().partsWithEveryKey());
     } else {
@@ -99,7 +101,25 @@ final class CommandBatch implements Runnable {
   private void planManyKeys(int keys) {
     if (limits().couldTake((batch.first().isGathered ? 1 : AT_ONCE) * PLANNED_KEY_HEAP * keys)) {
       endings.context().loop.later(0, releaseForPlan());
-    } else if (batch.first().isGathered) {
+    } else {
+      gatherOrFail(keys);
+    }
+  }
+
+  /**
+   * A plan would fetch the values of one command at once too, so its slots must move. If they could
+   * not, the command may use the heap that is otherwise left for others.
+   */
+  private boolean isTooLargeToFetch(TransactionParts parts) {
+    long perKey = batch.first().isGathered ? PLANNED_KEY_HEAP : KeyAllowance.FETCHED_KEY_HEAP;
+    return parts.carriesData()
+        && !parts.hasEveryKey()
+        && parts.parts().size() > 1
+        && !limits().couldTake(perKey * parts.keyCount());
+  }
+
+  private void gatherOrFail(int keys) {
+    if (batch.first().isGathered) {
       batch.fail(limits().failure(PLANNED_KEY_HEAP * keys));
     } else {
       NumberedWrite numbered = batch.first().numbered;

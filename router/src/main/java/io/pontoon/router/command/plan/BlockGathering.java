@@ -26,7 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Moves slots into one group for a MULTI block that is too large to be planned. Only the keys of
  * commands that use several values at once need to move. The block then copies no values between
- * groups, and has the limits of a cluster with one group. One for each loop.
+ * groups, and has the limits of a cluster with one group. The same is done for one command with
+ * more keys than the router can fetch. One for each loop.
  */
 @NullMarked
 final class BlockGathering {
@@ -52,7 +53,12 @@ final class BlockGathering {
   void gather(Command block, Runnable then) {
     block.endTurn();
     RouteTable routes = loop.clusterClient().table();
-    BitSet slots = slots(block.args(), routes);
+    BitSet slots = new BitSet();
+    if (compound.isTransaction(block.spec())) {
+      slots.or(slots(block.args(), routes));
+    } else {
+      addSlots(block.spec(), block.args(), routes, slots);
+    }
     if (slots.isEmpty()) {
       loop.later(0, then);
     } else {
@@ -102,22 +108,25 @@ final class BlockGathering {
 
   private BitSet slots(Args block, RouteTable routes) {
     BitSet slots = new BitSet();
-    KeyCursor keys = new KeyCursor();
     for (int i = compound.firstCommand(block); i < block.count(); i++) {
-      CommandSpec spec = compound.command(block, i);
-      Args args = CompoundCommand.held(block, i);
-      if (!TransactionParts.isSplitByKey(spec) && spec.hasWholeKeys(args.count())) {
-        int first = -1;
-        for (keys.reset(spec, args); keys.next(); ) {
-          int slot = keys.slot(routes.rules());
-          first = first < 0 ? slot : first;
-          if (slot != first) {
-            slots.set(first);
-            slots.set(slot);
-          }
-        }
-      }
+      addSlots(compound.command(block, i), CompoundCommand.held(block, i), routes, slots);
     }
     return slots;
+  }
+
+  private static void addSlots(CommandSpec spec, Args args, RouteTable routes, BitSet slots) {
+    if (TransactionParts.isSplitByKey(spec) || !spec.hasWholeKeys(args.count())) {
+      return;
+    }
+    int first = -1;
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      int slot = keys.slot(routes.rules());
+      first = first < 0 ? slot : first;
+      if (slot != first) {
+        slots.set(first);
+        slots.set(slot);
+      }
+    }
   }
 }

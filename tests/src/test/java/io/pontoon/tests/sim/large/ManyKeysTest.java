@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.tests.sim.Scenario;
 import java.util.function.Supplier;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions with many keys take turns in a router with a small heap, and none fails for it. */
 @Tag("integration")
@@ -23,7 +25,16 @@ final class ManyKeysTest extends Scenario {
   /** The router allows about 1,300 keys in flight. */
   private void begin(int groups) {
     routerSettings = config -> config.with(RouterConfig.DEADLINE, (int) (DEADLINE / MILLI));
-    start(1, groups, config -> config);
+    start(
+        1,
+        groups,
+        config ->
+            config
+                .with(NodeConfig.WAL_MAX_RECORD_BYTES, 2L << 20)
+                .with(NodeConfig.WAL_SEGMENT_BYTES, 4L << 20)
+                .with(NodeConfig.WAL_BYTES_MAX, 64L << 20)
+                .with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20)
+                .with(NodeConfig.RAFT_LOG_BYTES_MAX, 32L << 20));
     router(1).heapBytes(32 << 20);
     router(1).restartWithCurrentNodes();
     pass(2 * SECOND);
@@ -49,6 +60,22 @@ final class ManyKeysTest extends Scenario {
       ask(router(1), line, reply);
     }
     judge();
+  }
+
+  /** The router can fetch about 5,000 keys. */
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 20_000})
+  void aCommandsSlotsMoveIfItsKeysCannotBeFetched(int count) {
+    begin(2);
+    String source = "{" + key(1) + "}";
+    String target = key(2);
+    check("SADD " + source + "0 a; SADD " + source + (count - 1) + " b", ":1");
+    String command = "SUNIONSTORE " + target + " " + keys(source, count);
+    Supplier<String> reply = ask(router(1), command, null);
+    await("the union", () -> reply.get() != null);
+    assertEquals(":2", reply.get());
+    check("SCARD " + target, ":2");
+    assertEquals(count > 5_000, groupOf(source) == groupOf(target));
   }
 
   @Test

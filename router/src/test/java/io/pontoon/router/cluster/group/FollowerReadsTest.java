@@ -216,6 +216,17 @@ class FollowerReadsTest {
   }
 
   @Test
+  void aLargeReadIsNotSentAgainWhileItsReplicaMayStillBeExecutingIt() {
+    ReadWorld unhedged = new ReadWorld(new ReadSettings(0, "", 0));
+    String large = "x".repeat(3 << 20);
+    unhedged.add(Mode.LOCAL, large);
+    Request first = unhedged.only();
+    assertEquals(List.of(), unhedged.pass(600));
+    unhedged.answer(first, "+a");
+    assertEquals(List.of("+a"), unhedged.heard);
+  }
+
+  @Test
   void aSilentReplicaIsAvoidedForOneDeadline() {
     ReadWorld near = new ReadWorld(new ReadSettings(0, "b", 0));
     near.add(Mode.LOCAL, "a");

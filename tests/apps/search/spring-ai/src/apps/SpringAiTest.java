@@ -16,7 +16,8 @@ import org.springframework.ai.embedding.EmbeddingResponse;
 import org.springframework.ai.vectorstore.SearchRequest;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore.MetadataField;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.RedisClient;
 
 class SpringAiTest {
   /** A fake embedding model: the number in a text is taken as an angle on a circle. */
@@ -49,7 +50,12 @@ class SpringAiTest {
   @ParameterizedTest
   @EnumSource(RedisVectorStore.Algorithm.class)
   void findsFiltersAndDeletes(RedisVectorStore.Algorithm algorithm) {
-    try (JedisPooled jedis = new JedisPooled(URI.create(System.getenv("REDIS_URL")), 10_000)) {
+    URI server = URI.create(System.getenv("REDIS_URL"));
+    try (RedisClient jedis =
+        RedisClient.builder()
+            .hostAndPort(server.getHost(), server.getPort())
+            .clientConfig(DefaultJedisClientConfig.builder().timeoutMillis(10_000).build())
+            .build()) {
       RedisVectorStore store =
           RedisVectorStore.builder(jedis, new Circle())
               .indexName("spring-ai-" + algorithm)

@@ -71,6 +71,7 @@ public final class TransactionParts {
   private int keysKeptMax = Integer.MAX_VALUE;
 
   private int keysOmitted;
+  private int mostKeysWritten;
 
   /** Whether a MULTI block has an XREADGROUP over several groups. */
   private boolean mayFailInPart;
@@ -207,8 +208,14 @@ public final class TransactionParts {
       replies.add(spec, of, spec.across() == Across.ALL_OR_NONE ? null : order);
     } else {
       carriesData = true;
+      mostKeysWritten = Math.max(mostKeysWritten, writesEachKey(spec) ? count : 0);
     }
     return count;
+  }
+
+  /** Whether it may write all its keys, and a plan would have to fetch their values. */
+  private static boolean writesEachKey(CommandSpec spec) {
+    return spec.across() == Across.ALL_OR_NONE || spec.across() == Across.PAIRS_WITH_OPTIONS;
   }
 
   /** Keeps or counts the key at which the cursor stands. */
@@ -451,6 +458,11 @@ public final class TransactionParts {
   /** The number of keys. A key that was left out counts each time that it is used. */
   public int keyCount() {
     return allKeys.size() + keysOmitted;
+  }
+
+  /** The most keys that one command writes which even a plan must evaluate on fetched values. */
+  public int mostKeysWritten() {
+    return mostKeysWritten;
   }
 
   /** The kept keys, and whether they may be changed. */

@@ -18,6 +18,9 @@ final class CommandBatch implements Runnable {
   static final Failure TIMED_OUT =
       Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
 
+  /** Each fetched key that changes is assigned by itself, so more would outlast the deadline. */
+  private static final int FETCHED_KEYS_MAX = 32_768;
+
   /** The heap for each key of a block that is planned, about. */
   private static final long PLANNED_KEY_HEAP = 640;
 
@@ -69,6 +72,8 @@ final class CommandBatch implements Runnable {
     }
     if (batch.members().size() > 1 && (parts.carriesData() || parts.needsPlan() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
+    } else if (parts.mostKeysWritten() > FETCHED_KEYS_MAX && !batch.first().isGathered) {
+      gatherOrFail(parts.keyCount());
     } else if (hasTooManyKeysToFetch(parts)) {
       planManyKeys(parts.keyCount());
     } else if (isTooLargeToFetch(parts)) {
@@ -94,7 +99,8 @@ final class CommandBatch implements Runnable {
         && batch.first().isExec()
         && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
         && !parts.hasEveryKey()
-        && !limits().couldTake(AT_ONCE * KeyAllowance.FETCHED_KEY_HEAP * parts.keyCount());
+        && (parts.keyCount() > FETCHED_KEYS_MAX
+            || !limits().couldTake(AT_ONCE * KeyAllowance.FETCHED_KEY_HEAP * parts.keyCount()));
   }
 
   /** The plan begins in a later turn, when no caller on the stack still holds the parts. */

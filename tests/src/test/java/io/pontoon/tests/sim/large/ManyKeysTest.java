@@ -78,6 +78,17 @@ final class ManyKeysTest extends Scenario {
     assertEquals(count > 5_000, groupOf(source) == groupOf(target));
   }
 
+  /** The block is planned, and the second command finds a key of the first. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aBlockSetsManyKeysIfAllAreNew(int groups) {
+    begin(groups);
+    String first = keys("a", 1_500).replace(" ", " 1 ") + " 1";
+    String second = keys("b", 1_500).replace(" ", " 2 ") + " 2";
+    String block = "MULTI; MSETNX %s; MSETNX %s a7 2; MGET a0 a7 a1499 b0; DBSIZE; EXEC";
+    check(block.formatted(first, second), "[:1, :0, [$1, $1, $1, $null], :1500]");
+  }
+
   @Test
   void theyWaitForEachOtherAndSmallerOnesDoNot() {
     begin(3);

@@ -19,7 +19,12 @@ final class CommandBatch implements Runnable {
       Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
 
   /** Each fetched key that changes is assigned by itself, so more would outlast the deadline. */
-  private static final int FETCHED_KEYS_MAX = 32_768;
+  private static final int FETCHED_KEYS_MAX = 8192;
+
+  /**
+   * The same limit for one command. It is higher, because moving slots takes longer than a plan.
+   */
+  private static final int WRITTEN_KEYS_MAX = 2 * FETCHED_KEYS_MAX;
 
   /** The heap for each key of a block that is planned, about. */
   private static final long PLANNED_KEY_HEAP = 640;
@@ -72,7 +77,7 @@ final class CommandBatch implements Runnable {
     }
     if (batch.members().size() > 1 && (parts.carriesData() || parts.needsPlan() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
-    } else if (parts.mostKeysWritten() > FETCHED_KEYS_MAX && !batch.first().isGathered) {
+    } else if (parts.mostKeysWritten() > WRITTEN_KEYS_MAX && !batch.first().isGathered) {
       gatherOrFail(parts.keyCount());
     } else if (hasTooManyKeysToFetch(parts)) {
       planManyKeys(parts.keyCount());

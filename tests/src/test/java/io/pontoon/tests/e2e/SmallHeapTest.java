@@ -119,6 +119,24 @@ class SmallHeapTest {
     }
   }
 
+  /** The script goes to the router, which has no heap for its call. The only group then runs it. */
+  @Test
+  void aScriptInOneGroupPassesLargeArgumentsToItsCalls() {
+    String script =
+        "local keys = {} for i = 1, 17 do keys[i] = i .. string.rep('k', 1e6) end"
+            + " return redis.call('DEL', 'a', unpack(keys))";
+    try (TestCluster cluster = TestCluster.configured(1, 1)) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(256, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        client.ask("SET", "a", "1");
+        assertEquals(1, client.ask("EVAL", script, "0").number());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
   /** The router notes a script's writes for its near cache, and must not keep their values. */
   @Test
   void aScriptOverGroupsWritesMoreThanTheHeapBesideTheNearCache() {

@@ -112,9 +112,7 @@ abstract class ScriptStep extends Step {
 
   private boolean gatherInstead(Failure failure, UsageObserver.ScriptUsage usage) {
     ScriptContext context = context();
-    if (!failure.mayFitOneGroup()
-        || context.routes().groups().length == 1
-        || !mayEverTravel(context)) {
+    if (!failure.mayFitOneGroup() || !mayEverTravel(context)) {
       return false;
     }
     BitSet slots = usage.slots();

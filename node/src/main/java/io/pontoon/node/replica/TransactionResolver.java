@@ -35,8 +35,11 @@ public final class TransactionResolver {
    */
   private static final long SLOW_MILLIS = 10_000;
 
-  /** See {@link #mayStillGetReplies}. It is shorter than the default deadline of other clients. */
-  private static final long REPLIES_MILLIS = 4_000;
+  /**
+   * The time for a connected router whose probes are late, if ending its transaction has a cost. It
+   * is shorter than the default deadline of other clients.
+   */
+  private static final long CONNECTED_MILLIS = 4_000;
 
   private static final long AGAIN_NANOS = 100_000_000;
 
@@ -104,7 +107,7 @@ public final class TransactionResolver {
       long age = now - part.stamp();
       if (age > SLOW_MILLIS
           || transactions.isLeftToGroups(part)
-          || age > GONE_MILLIS && !isHeard(part.id().loop(), now)) {
+          || age > GONE_MILLIS && !isHeard(part.id().loop(), now) && !mayGoOn(part)) {
         resolve(part, map);
         giveUpWaiting(transactions, now);
       }
@@ -185,9 +188,17 @@ public final class TransactionResolver {
    * commits it. A router whose connection is open may merely be slow, and gets some time for that.
    */
   private boolean mayStillGetReplies(Part part) {
+    return part.keys().isEverything() && mayBeSlow(part);
+  }
+
+  /** An abort would undo the work of a long script, and a slow link would spoil every attempt. */
+  private boolean mayGoOn(Part part) {
+    return machine().transactions().isOpen(part.id()) && mayBeSlow(part);
+  }
+
+  private boolean mayBeSlow(Part part) {
     long now = replica.stampNow();
-    return part.keys().isEverything()
-        && now - part.stamp() <= REPLIES_MILLIS
+    return now - part.stamp() <= CONNECTED_MILLIS
         && !machine().transactions().isLeftToGroups(part)
         && machine().isHeard(part.id().loop(), now, _ -> false);
   }

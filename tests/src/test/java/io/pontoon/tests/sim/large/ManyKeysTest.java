@@ -85,8 +85,10 @@ final class ManyKeysTest extends Scenario {
     begin(groups);
     String first = keys("a", 1_500).replace(" ", " 1 ") + " 1";
     String second = keys("b", 1_500).replace(" ", " 2 ") + " 2";
-    String block = "MULTI; MSETNX %s; MSETNX %s a7 2; MGET a0 a7 a1499 b0; DBSIZE; EXEC";
-    check(block.formatted(first, second), "[:1, :0, [$1, $1, $1, $null], :1500]");
+    check(
+        "MULTI; MSETNX %s; MSETNX %s a7 2; MGET a0 a7 a1499 b0; DBSIZE; EXEC"
+            .formatted(first, second),
+        "[:1, :0, [$1, $1, $1, $null], :1500]");
   }
 
   @Test

@@ -54,7 +54,8 @@ final class TightMemory {
 
   private final SimWorld world;
   private final SimClient client;
-  private final String policy;
+  private String policy;
+  private boolean mayNodesFill;
   private final Set<Integer> missing = new TreeSet<>();
   private final Set<Integer> excused = new TreeSet<>();
   private final LogPayload.Reader reader = new LogPayload.Reader();
@@ -79,6 +80,15 @@ final class TightMemory {
 
   SimClient client() {
     return client;
+  }
+
+  /**
+   * Called before {@link SmallDisks} fills the nodes up to their own limits. Its refusals are
+   * intended, and it must lose no key to eviction. The cluster's limit still follows the data.
+   */
+  void letNodesFill() {
+    mayNodesFill = true;
+    policy = "noeviction";
   }
 
   /** Writes the large slots, and then sets the limit. */
@@ -180,7 +190,7 @@ final class TightMemory {
     while (reader.next()) {
       evicts |= reader.kind() == LogPayload.EVICTION;
     }
-    if ((evicts || reader.overMemory()) && !isExcused(group, payload)) {
+    if ((evicts || (reader.overMemory() && !mayNodesFill)) && !isExcused(group, payload)) {
       throw new SimFailure(
           evicts ? "eviction below the limit" : "out of memory below the limit",
           "group "

@@ -200,6 +200,9 @@ public final class WorldClients {
     }
     if (plan.has(FaultKind.SMALL_DISKS)) {
       everyClient().forEach(SimClient::hangUp);
+      if (memory != null) {
+        memory.letNodesFill();
+      }
       new SmallDisks(world, workload).check();
     }
     if (plan.has(FaultKind.TIERING)) {

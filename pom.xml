@@ -162,7 +162,7 @@
       <!-- Configuration files. -->
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
       <!-- Tests only: an independent JSON parser and CBOR encoder, with which Pontoon's own are compared. -->
-      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
         <groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -221,7 +221,7 @@
       <!-- Kubernetes resource types, and a client for the tests on a real cluster. -->
       <dependency>
         <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${kubernetes-client.version}</version><scope>test</scope>
-        <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
+        <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx-5</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${kubernetes-client.version}</version><scope>test</scope></dependency>
       <!-- Runs the image in containers on separate networks. -->

@@ -188,6 +188,10 @@ final class ApiRequest {
       }
       return object(parsed, fields);
     } catch (IOException | JsonParseException malformed) {
+      // Gson has no type of its own for this error, whose remedy is a different one.
+      if (String.valueOf(malformed.getMessage()).contains("Unpaired surrogate")) {
+        throw invalidBody(Encoding.UNPAIRED_SURROGATE);
+      }
       throw invalidBody("it is not valid JSON; send an object with the fields " + List.of(fields));
     }
   }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record Encoding(String parameter, boolean isBase64) {
+  static final String UNPAIRED_SURROGATE =
+      "a string has an unpaired surrogate; use base64 for bytes";
+
   static Encoding ofKeys(ApiRequest request) {
     return of(request, "key_encoding");
   }
@@ -43,7 +46,7 @@ record Encoding(String parameter, boolean isBase64) {
   byte[] decode(String text) {
     if (!isBase64) {
       if (!UTF_8.newEncoder().canEncode(text)) {
-        throw ApiRequest.invalidBody("a string has an unpaired surrogate; use base64 for bytes");
+        throw ApiRequest.invalidBody(UNPAIRED_SURROGATE);
       }
       return text.getBytes(UTF_8);
     }

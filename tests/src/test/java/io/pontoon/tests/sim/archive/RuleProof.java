@@ -14,6 +14,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.script.Script;
 import io.pontoon.node.store.Keyspace;
@@ -218,7 +219,7 @@ final class RuleProof implements AutoCloseable {
         sent.add(rowOfKey.get(command.get(command.getFirst().equals("XGROUP") ? 2 : 1)));
       } else if (large.contains(command.get(1)) && bytesOf(command.get(1)) > LARGE_BYTES) {
         List<String> call = callOfKey.get(command.get(1));
-        if (call != null && !mayBeWhole(call)) {
+        if (call != null && !mayBeWhole(call) && encodedBytes(call) <= bytesOf(command.get(1))) {
           needlesslyWhole.add(String.join(" ", call).replaceAll("\\S{80,}", "…"));
         }
       }
@@ -226,6 +227,14 @@ final class RuleProof implements AutoCloseable {
     sent.forEach(row -> forwarded.merge(row, 1, Integer::sum));
     sweep();
     compare(callOfKey);
+  }
+
+  /** The reference lets a key be sent whole if its call is longer, as an ARRING's can be. */
+  private static int encodedBytes(List<String> call) {
+    RespWriter out = new RespWriter(256);
+    out.array(call.size());
+    call.forEach(word -> out.bulk(WrittenArchive.bytes(word)));
+    return out.length();
   }
 
   /** The size of a key in the mirror; 0 if it is absent. */

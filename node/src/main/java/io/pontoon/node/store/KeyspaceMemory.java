@@ -175,7 +175,8 @@ public final class KeyspaceMemory {
 
   /**
    * Protects the pages whose page IDs satisfy {@code ids} from being freed; see {@link
-   * StagedValues}. The predicate must depend only on replicated state.
+   * StagedValues}. The predicate must depend only on replicated state, and not on the lowest {@link
+   * Pages#SPARED_BITS} of an ID.
    */
   public void sparePages(LongPredicate ids) {
     spared = ids;

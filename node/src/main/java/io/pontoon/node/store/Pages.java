@@ -47,6 +47,9 @@ public final class Pages {
   /** The length of what {@link #writeHead} writes. */
   public static final int HEAD = BOUND + Integer.BYTES;
 
+  /** IDs that differ only in so many low bits are spared together when pages are freed. */
+  public static final int SPARED_BITS = 16;
+
   /** In place of a page's number: the entry of type {@link ValueType#LAZY_FREE}. */
   private static final int DETACHED = -1;
 
@@ -451,14 +454,14 @@ public final class Pages {
 
   /** Whether {@link #free} would find anything. */
   boolean hasDetached(IntPredicate slots, LongPredicate spared) {
-    return next(slots, spared) != null;
+    return !detached.isEmpty() && next(detached.first(), slots, spared) != null;
   }
 
   /** Frees up to so many detached pages. The same on all replicas that hold the same. */
   void free(int most, IntPredicate slots, LongPredicate spared) {
     int left = most;
-    Value value = next(slots, spared);
-    for (; value != null && left > 0; value = next(slots, spared)) {
+    Value value = detached.isEmpty() ? null : next(detached.first(), slots, spared);
+    for (; value != null && left > 0; value = next(value, slots, spared)) {
       long entry = find(value.slot, value.id, DETACHED);
       int pages = detachedBound(entry);
       for (; pages > 0 && left > 0; left--) {
@@ -477,11 +480,19 @@ public final class Pages {
     }
   }
 
-  private Value next(IntPredicate slots, LongPredicate spared) {
-    for (Value value : detached) {
-      if (slots.test(value.slot) && !spared.test(value.id)) {
+  /**
+   * The first value at or after {@code from} that may be freed, or null. A slot or a block of IDs
+   * is skipped as a whole, because a transaction can stage a million values and each tick asks.
+   */
+  private Value next(Value from, IntPredicate slots, LongPredicate spared) {
+    Value value = detached.ceiling(from);
+    while (value != null) {
+      boolean isSelected = slots.test(value.slot);
+      if (isSelected && !spared.test(value.id)) {
         return value;
       }
+      long last = isSelected ? value.id | (1L << SPARED_BITS) - 1 : Long.MAX_VALUE;
+      value = detached.higher(new Value(value.slot, last));
     }
     return null;
   }

@@ -5,6 +5,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.ForeignKeys;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.run.RecentChanges;
+import io.pontoon.node.store.Pages;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -29,7 +30,7 @@ public final class Transactions {
   private static final int PARTS_MAX = 10_000;
   private static final int BYTES_MAX = 64 << 20;
   private static final int OUTCOMES_MAX = 100_000;
-  private static final int STAGED_BITS = 16;
+  private static final int STAGED_BITS = Pages.SPARED_BITS;
 
   /** A part that {@linkplain #lock locks} more keys than these gets the whole group instead. */
   private static final int LOCKED_KEYS_MAX = 2_000_000;

@@ -83,6 +83,27 @@ class PageIdsTest {
     }
   }
 
+  /** Each tick asks, so the answer must not take longer with every staged value. */
+  @Test
+  void freeingSkipsTheValuesOfATransactionTogether() {
+    for (int i = 0; i < 10_000; i++) {
+      pages.detach(SLOT, ID + i, 0);
+      pages.detach(SLOT + 1, i * ID, 0);
+    }
+    int[] questions = {0};
+    keyspace.memory().sparePages(id -> ++questions[0] > 0 && id / ID == 1);
+    assertFalse(keyspace.memory().hasPagesToFree(slot -> ++questions[0] > 0 && slot == SLOT));
+    assertEquals(3, questions[0]);
+
+    for (long id : new long[] {ID - 1, 2 * ID}) {
+      pages.detach(SLOT, id, 0);
+    }
+    keyspace.memory().freePages(Integer.MAX_VALUE, slot -> slot == SLOT);
+    assertFalse(pages.isDetached(SLOT, ID - 1));
+    assertFalse(pages.isDetached(SLOT, 2 * ID));
+    assertEquals(20_000, pages.queued());
+  }
+
   @Test
   void aStagedValueGetsOnlyIdsThatNobodyElseHas() {
     StagedValues staged = new StagedValues(keyspace);

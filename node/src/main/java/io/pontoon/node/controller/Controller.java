@@ -577,10 +577,11 @@ public final class Controller {
     } catch (IllegalArgumentException malformed) {
       return AdminOutcome.refused("malformed set of slots");
     }
-    if (!GatheredSlots.fitOneGroup(request, map, reports::bytes)) {
-      return AdminOutcome.refused("these slots hold more than one group may");
+    GroupInfo target = gathered.target(request, map);
+    if (!GatheredSlots.fit(request.slots(), target, map, load(map))) {
+      return AdminOutcome.refused("the nodes of one group have no room for these slots");
     }
-    if (gathered.add(request, map, now)) {
+    if (gathered.add(request.slots(), target.id(), now)) {
       int count = request.slots().cardinality();
       status.decided("gather " + count + " slots, because a router cannot run their script", now);
       plan(map);

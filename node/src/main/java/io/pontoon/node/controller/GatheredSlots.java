@@ -3,13 +3,14 @@ package io.pontoon.node.controller;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GatherRequest;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.node.placement.GroupSize;
+import io.pontoon.node.placement.Load;
+import io.pontoon.node.placement.LoadReport;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,23 +32,35 @@ final class GatheredSlots {
     bySlot.clear();
   }
 
-  /** Whether the slots hold at most as much as the largest group, by their groups' averages. */
-  static boolean fitOneGroup(GatherRequest request, ClusterMap map, IntToLongFunction groupBytes) {
+  /**
+   * Whether each node of the group has room for the slots of the groups that it does not host.
+   * Sizes are estimated by those groups' averages. If there is no room, a cluster with one group
+   * would be nearly full, so the request is refused before any slot moves in vain.
+   */
+  static boolean fit(BitSet slots, GroupInfo group, ClusterMap map, Load load) {
     Map<Integer, Integer> byOwner = new HashMap<>();
-    request.slots().stream().forEach(slot -> byOwner.merge(map.slots().of(slot), 1, Integer::sum));
-    long bytes = 0;
-    for (Map.Entry<Integer, Integer> each : byOwner.entrySet()) {
-      int owner = each.getKey();
-      bytes += groupBytes.applyAsLong(owner) * each.getValue() / map.slots().count(owner);
+    slots.stream().forEach(slot -> byOwner.merge(map.slots().of(slot), 1, Integer::sum));
+    for (GroupInfo.ReplicaInfo replica : group.replicas()) {
+      long arriving = 0;
+      for (Map.Entry<Integer, Integer> each : byOwner.entrySet()) {
+        GroupInfo owner = map.group(each.getKey());
+        if (owner != null && owner.replicaOn(replica.node()) == null) {
+          arriving += load.bytes(owner.id()) * each.getValue() / map.slots().count(owner.id());
+        }
+      }
+      LoadReport report = load.report(replica.node());
+      if (arriving > 0 && report != null && !report.hasRoomFor(arriving)) {
+        return false;
+      }
     }
-    return bytes <= GroupSize.BYTES_MAX;
+    return true;
   }
 
   /**
-   * Leases the slots to one group, and returns whether that is new for any of them. Among existing
-   * leases the lowest group wins, so overlapping requests cannot move a slot back and forth.
+   * The group that gets the slots. Among existing leases the lowest group wins, so overlapping
+   * requests cannot move a slot back and forth.
    */
-  boolean add(GatherRequest request, ClusterMap map, long now) {
+  GroupInfo target(GatherRequest request, ClusterMap map) {
     IntStream leased =
         request.slots().stream()
             .mapToObj(bySlot::get)
@@ -56,14 +69,18 @@ final class GatheredSlots {
     IntStream others =
         IntStream.concat(
             IntStream.of(request.group()), map.groups().stream().mapToInt(GroupInfo::id));
-    int group =
-        IntStream.concat(leased.sorted(), others)
-            .filter(id -> takesSlots(map, id))
-            .findFirst()
-            .orElseThrow();
+    return IntStream.concat(leased.sorted(), others)
+        .filter(id -> takesSlots(map, id))
+        .mapToObj(map::group)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Leases the slots to the group, and returns whether that is new for any of them. */
+  boolean add(BitSet slots, int group, long now) {
     Lease lease = new Lease(group, now + LEASE_NANOS);
     boolean isNew = false;
-    for (int slot : request.slots().stream().toArray()) {
+    for (int slot : slots.stream().toArray()) {
       Lease before = bySlot.put(slot, lease);
       isNew |= before == null || before.group() != group;
     }

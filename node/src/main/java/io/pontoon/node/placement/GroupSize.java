@@ -15,7 +15,7 @@ public final class GroupSize {
    * The highest size limit of a group. A replica is rebuilt from one snapshot, which takes minutes
    * at this size.
    */
-  public static final long BYTES_MAX = 4L << 30;
+  private static final long BYTES_MAX = 4L << 30;
 
   /** The size below which a group is split only to use more nodes or to fit their memory. */
   private static final long BYTES_OF_RECOVERY = 1L << 30;

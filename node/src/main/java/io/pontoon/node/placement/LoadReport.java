@@ -132,6 +132,11 @@ public record LoadReport(
         NodeTiering.OFF);
   }
 
+  /** Whether placement may put so many more bytes of keys on the node. */
+  public boolean hasRoomFor(long bytes) {
+    return memoryMax == 0 || memoryUsed + bytes <= NodeSpace.FILL_MAX * memoryMax;
+  }
+
   /** The configured limit on the node's data, which unlike a capacity does not follow the data. */
   long configuredMax() {
     return tiering.isOn() ? tiering.dataMax() : memoryMax;

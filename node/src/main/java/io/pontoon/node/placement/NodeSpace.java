@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class NodeSpace {
   /** Placement fills this share of {@code memory.max}; the rest is headroom for writes. */
-  private static final double FILL_MAX = 0.85;
+  static final double FILL_MAX = 0.85;
 
   /**
    * Above this fraction of {@code memory.max}, moves for balancing are restricted. The receiving

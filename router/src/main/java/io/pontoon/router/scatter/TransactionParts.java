@@ -15,6 +15,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.KeyAllowance;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +31,12 @@ import java.util.TreeMap;
  * command whose keys are in several groups is split by key.
  */
 public final class TransactionParts {
+  /**
+   * Each fetched key that changes is assigned by itself, so a transaction that may write keys of a
+   * greater {@link #keyWeight} is planned instead.
+   */
+  public static final int ASSIGNED_KEYS_MAX = 8192;
+
   private static final int FEW_KEYS = 1024;
 
   final RouteTable table;
@@ -70,8 +77,12 @@ public final class TransactionParts {
   /** Keys beyond this number are only counted; see {@link #withFewKeys}. */
   private int keysKeptMax = Integer.MAX_VALUE;
 
-  private int keysOmitted;
-  private int mostKeysWritten;
+  private boolean hasEveryKey = true;
+
+  /** The keys of all commands, with their repetitions, and the bytes of their names. */
+  private int keyUses;
+
+  private long keyBytes;
 
   /** Whether a MULTI block has an XREADGROUP over several groups. */
   private boolean mayFailInPart;
@@ -208,21 +219,22 @@ public final class TransactionParts {
       replies.add(spec, of, spec.across() == Across.ALL_OR_NONE ? null : order);
     } else {
       carriesData = true;
-      mostKeysWritten = Math.max(mostKeysWritten, writesEachKey(spec) ? count : 0);
     }
     return count;
   }
 
-  /** Whether it may write all its keys, and a plan would have to fetch their values. */
-  private static boolean writesEachKey(CommandSpec spec) {
+  /** Whether it writes all its keys or none, depending on their values. */
+  public static boolean writesEachKey(CommandSpec spec) {
     return spec.across() == Across.ALL_OR_NONE || spec.across() == Across.PAIRS_WITH_OPTIONS;
   }
 
   /** Keeps or counts the key at which the cursor stands. */
   private void addKey(CommandSpec spec, Args args, Part part) {
     ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
+    keyUses++;
+    keyBytes += key.remaining();
     if (allKeys.size() >= keysKeptMax && !allKeys.containsKey(key)) {
-      keysOmitted++;
+      hasEveryKey = false;
       return;
     }
     part.keys.add(key);
@@ -452,17 +464,17 @@ public final class TransactionParts {
 
   /** Whether no key was left out of {@link #keys} and of the parts' keys. */
   public boolean hasEveryKey() {
-    return keysOmitted == 0;
+    return hasEveryKey;
   }
 
-  /** The number of keys. A key that was left out counts each time that it is used. */
+  /** The number of keys, each counted as often as it is used. */
   public int keyCount() {
-    return allKeys.size() + keysOmitted;
+    return keyUses;
   }
 
-  /** The most keys that one command writes which even a plan must evaluate on fetched values. */
-  public int mostKeysWritten() {
-    return mostKeysWritten;
+  /** The {@link KeyAllowance#weight} of the keys. */
+  public int keyWeight() {
+    return KeyAllowance.weight(keyUses, keyBytes);
   }
 
   /** The kept keys, and whether they may be changed. */

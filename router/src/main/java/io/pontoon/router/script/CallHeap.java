@@ -6,6 +6,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.reply.LargeLimits;
+import io.pontoon.router.scatter.TransactionParts;
 import org.jspecify.annotations.NullMarked;
 
 /** Estimates the heap that a router needs to plan one call of a script, beside its Lua memory. */
@@ -22,6 +23,9 @@ final class CallHeap {
 
   /** A key is also copied into the sets of keys, and a part names it a second time. */
   private static final int FURTHER_KEY_COPIES = 6;
+
+  /** The keys of a call that fetches values are in that request and in the evaluation too. */
+  private static final int KEY_COPIES_IF_FETCHED = 11;
 
   private CallHeap() {}
 
@@ -42,7 +46,8 @@ final class CallHeap {
       keyBytes += args.length(cursor.index());
     }
     int copies = (keys > 1 ? COPIES_IF_SPLIT : COPIES) + (isRenamed ? 1 : 0);
-    return bytes * copies + keyBytes * FURTHER_KEY_COPIES;
+    boolean mayFetch = keys > 1 && !TransactionParts.isSplitByKey(spec);
+    return bytes * copies + keyBytes * (mayFetch ? KEY_COPIES_IF_FETCHED : FURTHER_KEY_COPIES);
   }
 
   /** The heap that was reserved for the client's command when it arrived, if it is large. */

@@ -18,22 +18,16 @@ final class CommandBatch implements Runnable {
   static final Failure TIMED_OUT =
       Failure.of("BUSY transactions hold its keys for longer than the deadline; not executed");
 
-  /** Each fetched key that changes is assigned by itself, so more would outlast the deadline. */
-  private static final int FETCHED_KEYS_MAX = 8192;
+  /**
+   * A router stalls for seconds on the values of more keys, so their slots move together instead.
+   */
+  private static final int CARRIED_KEYS_MAX = 1 << 19;
 
   /**
-   * The same limit for one command. It is higher, because moving slots takes longer than a plan.
+   * This part of {@link KeyAllowance#FETCHED_KEY_HEAP} is left for other clients. A transaction
+   * whose slots could not move may use it.
    */
-  private static final int WRITTEN_KEYS_MAX = 2 * FETCHED_KEYS_MAX;
-
-  /** The heap for each key of a block that is planned, about. */
-  private static final long PLANNED_KEY_HEAP = 640;
-
-  /**
-   * One block may exceed its {@link KeyAllowance}, so it takes the next path unless so many like it
-   * would fit the heap.
-   */
-  private static final int AT_ONCE = 8;
+  private static final long SPARE_KEY_HEAP = 896;
 
   /** Executes a command or block again after its slots have been gathered. */
   interface Rerun {
@@ -77,14 +71,8 @@ final class CommandBatch implements Runnable {
     }
     if (batch.members().size() > 1 && (parts.carriesData() || parts.needsPlan() || !parts.fits())) {
       batch.split(TransactionBatch::begin);
-    } else if (parts.mostKeysWritten() > WRITTEN_KEYS_MAX && !batch.first().isGathered) {
-      gatherOrFail(parts.keyCount());
-    } else if (hasTooManyKeysToFetch(parts)) {
-      planManyKeys(parts.keyCount());
-    } else if (isTooLargeToFetch(parts)) {
-      gatherOrFail(parts.keyCount());
-    } else if (parts.carriesData() && !parts.hasEveryKey()) {
-      begin(batch.first().partsWithEveryKey());
+    } else if (parts.carriesData()) {
+      beginTransfer(parts);
     } else {
       begin(parts);
     }
@@ -98,44 +86,32 @@ final class CommandBatch implements Runnable {
     }
   }
 
-  /** A transfer tracks all keys of a block at once, whereas a plan sends its calls in chunks. */
-  private boolean hasTooManyKeysToFetch(TransactionParts parts) {
-    return parts.carriesData()
-        && batch.first().isExec()
-        && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
-        && !parts.hasEveryKey()
-        && (parts.keyCount() > FETCHED_KEYS_MAX
-            || !limits().couldTake(AT_ONCE * KeyAllowance.FETCHED_KEY_HEAP * parts.keyCount()));
-  }
-
-  /** The plan begins in a later turn, when no caller on the stack still holds the parts. */
-  private void planManyKeys(int keys) {
-    if (limits().couldTake((batch.first().isGathered ? 1 : AT_ONCE) * PLANNED_KEY_HEAP * keys)) {
-      endings.context().loop.later(0, releaseForPlan());
-    } else {
-      gatherOrFail(keys);
-    }
-  }
-
   /**
-   * A plan would fetch the values of one command at once too, so its slots must move. If they could
-   * not, the command may use the heap that is otherwise left for others.
+   * Begins a transaction that needs values of one group in another. Its slots move only if the
+   * router cannot execute it, because many keys are in all slots.
    */
-  private boolean isTooLargeToFetch(TransactionParts parts) {
-    long perKey = batch.first().isGathered ? PLANNED_KEY_HEAP : KeyAllowance.FETCHED_KEY_HEAP;
-    return parts.carriesData()
-        && !parts.hasEveryKey()
-        && parts.parts().size() > 1
-        && !limits().couldTake(perKey * parts.keyCount());
-  }
-
-  private void gatherOrFail(int keys) {
-    if (batch.first().isGathered) {
-      batch.fail(limits().failure(PLANNED_KEY_HEAP * keys));
-    } else {
-      NumberedWrite numbered = batch.first().numbered;
+  private void beginTransfer(TransactionParts parts) {
+    ClientTransaction only = batch.first();
+    int weight = parts.keyWeight();
+    long heap =
+        KeyAllowance.FETCHED_KEY_HEAP * weight
+            - (only.isGathered ? SPARE_KEY_HEAP * parts.keyCount() : 0);
+    boolean exceedsRouter =
+        (parts.parts().size() > 1 || only.isExec())
+            && (!limits().couldTake(heap) || (weight > CARRIED_KEYS_MAX && !only.isGathered));
+    if (exceedsRouter && only.isGathered) {
+      batch.fail(limits().failure(heap));
+    } else if (exceedsRouter) {
+      NumberedWrite numbered = only.numbered;
       Command block = release();
       planning().gather(block, () -> rerun.run(block, numbered));
+    } else if (weight > TransactionParts.ASSIGNED_KEYS_MAX
+        && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
+        && (only.isExec() || TransactionParts.writesEachKey(only.spec))) {
+      // The plan begins in a later turn, when no caller on the stack still holds the parts.
+      endings.context().loop.later(0, releaseForPlan());
+    } else {
+      begin(parts.hasEveryKey() ? parts : only.partsWithEveryKey());
     }
   }
 

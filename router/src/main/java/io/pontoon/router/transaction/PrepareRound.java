@@ -1,5 +1,6 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.message.EventOrder;
@@ -101,6 +102,9 @@ public final class PrepareRound {
     /** Called when the group's turn has come. */
     PartRequest partFor(int group);
 
+    /** Called before a part of this size is sent or uploaded. */
+    default void onSending(int bytes) {}
+
     /** Called right after the part has joined the group's batch. */
     default void onSent(int group) {}
 
@@ -180,6 +184,9 @@ public final class PrepareRound {
   private Phase phase = Phase.NEW;
   private Order order = Order.PARALLEL;
   private Runnable allGranted = () -> {};
+
+  /** The keys and commands in the parts of the current wave. */
+  private long wordsSent;
 
   /** The number of outstanding votes in the current wave. */
   private int missing;
@@ -325,7 +332,9 @@ public final class PrepareRound {
     }
     if (wave != null) {
       missing = wave.size();
+      wordsSent = 0;
       wave.forEach(this::send);
+      context.allowTime(wave, wordsSent);
     } else if (unfetched == 0) {
       enter(phase == Phase.LOCKING ? Phase.LOCKED : Phase.PREPARED);
       allGranted.run();
@@ -362,6 +371,8 @@ public final class PrepareRound {
     List<byte[]> keys = new ArrayList<>(part.locks());
     keys.addAll(part.watched());
     part.commands().write(context.compound, header(group, part).encode(), keys, context.args);
+    wordsSent += context.args.count();
+    owner.onSending(CommandCodec.sizeBound(context.args));
     boolean isUpload = context.loop.clusterClient().transfers().isSplit(context.args);
     if (!context.send(link, context.compound.part(), part.resp3(), context.args, new Vote(group))) {
       vetoed(group, new Veto.QueueFull());

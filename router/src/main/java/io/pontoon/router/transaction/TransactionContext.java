@@ -15,9 +15,16 @@ import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.transfer.TransferRows;
+import java.util.List;
 
 /** What the transactions of one loop share: the way to the groups, rows, and scratch buffers. */
 public final class TransactionContext {
+  /** A busy router and its groups need about so long to split, lock and release one key. */
+  private static final long KEY_NANOS = 20_000;
+
+  /** A transaction with at most so many keys fits the ordinary deadline. */
+  private static final int TIMELY_KEYS_MAX = 1 << 15;
+
   public final TransactionLoop loop;
   public final Randomness randomness;
   public final CompoundCommand compound;
@@ -55,6 +62,25 @@ public final class TransactionContext {
   /** Null when the map has no such group. */
   public GroupLink link(int group) {
     return loop.clusterClient().link(group);
+  }
+
+  /** The time that a transaction with so many keys gets beyond {@code router.deadline}. */
+  static long timeFor(long keys) {
+    return Math.max(0, keys - TIMELY_KEYS_MAX) * KEY_NANOS;
+  }
+
+  /**
+   * Postpones the deadlines of groups that have just got parts with so many keys together. Each
+   * group gets the whole time, because the groups may share a lane.
+   */
+  void allowTime(List<Integer> groups, long keys) {
+    long nanos = timeFor(keys);
+    for (int i = 0; nanos > 0 && i < groups.size(); i++) {
+      GroupLink link = link(groups.get(i));
+      if (link != null) {
+        link.postpone(nanos, loop.now() + nanos);
+      }
+    }
   }
 
   /** Whether no leader of this group is known: it may have none for long. */

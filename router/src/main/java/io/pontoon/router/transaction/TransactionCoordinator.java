@@ -6,6 +6,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.KeyAllowance;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,22 +92,24 @@ public final class TransactionCoordinator {
     endings.sendCommits();
     int keys = 0;
     for (Command each : commands) {
-      keys += keyCount(each.spec(), each.args());
+      keys += keyWeight(each.spec(), each.args());
     }
     if (keys <= UNCOUNTED_KEYS_MAX) {
       start.begin(commands, since);
     } else {
-      (keys <= SOME_KEYS_MAX ? someKeys : manyKeys).admit(commands, keys, since, start);
+      long later = since + TransactionContext.timeFor(keys);
+      (keys <= SOME_KEYS_MAX ? someKeys : manyKeys).admit(commands, keys, later, start);
     }
   }
 
-  private static int keyCount(CommandSpec spec, Args args) {
+  private static int keyWeight(CommandSpec spec, Args args) {
     int count = 0;
+    long nameBytes = 0;
     KeyCursor keys = new KeyCursor();
-    for (keys.reset(spec, args); keys.next(); ) {
-      count++;
+    for (keys.reset(spec, args); keys.next(); count++) {
+      nameBytes += args.length(keys.index());
     }
-    return count;
+    return KeyAllowance.weight(count, nameBytes);
   }
 
   private void begin(ClientTransaction transaction, long since) {

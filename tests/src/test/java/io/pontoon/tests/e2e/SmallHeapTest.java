@@ -10,6 +10,10 @@ import io.pontoon.tests.harness.TestCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +123,66 @@ class SmallHeapTest {
     }
   }
 
+  /** Release 0.7.0 took 16 MiB in a call, and counted its keys twice. No group runs these calls. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theLargestCallsOfRelease7FitTheSmallestAdvisedHeap(int groups) {
+    List<String> scripts =
+        List.of(
+            "return redis.call('SET', 'a', string.rep('x', 15.9 * 2^20))",
+            "return redis.call('SET', string.rep('k', 7.9 * 2^20), 1)",
+            "local v = string.rep('x', 5.3 * 2^20) return redis.call('MSET', 1, v, 2, v, 3, v)",
+            "local keys = {} for i = 1, 79 do keys[i] = i .. string.rep('k', 2^20 / 10) end"
+                + " return redis.call('SUNIONSTORE', unpack(keys))");
+    try (TestCluster cluster = TestCluster.configured(1, groups)) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(256, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        client.ask("ACL", "SETUSER", "ann", "on", ">pw", "keyspace=ann", "~*", "+@all");
+        client.ask("AUTH", "ann", "pw");
+        for (String script : scripts) {
+          Reply reply = client.call("EVAL", script, "0");
+          assertFalse(reply.isError(), () -> script + ": " + reply);
+        }
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  /** These scripts cannot go to a group, and fetch values for long keys at the same time. */
+  @Test
+  void scriptsWithLongKeysWaitOrAreRefused() {
+    String script =
+        "redis.call('PUBSUB', 'NUMPAT') local keys = {} for i = 1, ARGV[1] do keys[i] = i .."
+            + " string.rep('k', 1e4) end return redis.call('SUNIONSTORE', unpack(keys))";
+    try (TestCluster cluster = TestCluster.configured(1, 2, "--set=placement.pins=manual")) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(256, command));
+      cluster.awaitWritable();
+      for (int keys : List.of(800, 1300)) {
+        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+          Supplier<Reply> call =
+              () -> {
+                try (RespConnection client = cluster.connect()) {
+                  return client.call("EVAL", script, "0", Integer.toString(keys));
+                }
+              };
+          for (CompletableFuture<Reply> each :
+              Stream.generate(() -> CompletableFuture.supplyAsync(call, clients))
+                  .limit(3)
+                  .toList()) {
+            Reply reply = each.join();
+            assertTrue(
+                !reply.isError() || (keys > 800 && reply.text().startsWith("OOM")),
+                reply::toString);
+          }
+        }
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
   /** The script goes to the router, which has no heap for its call. The only group then runs it. */
   @Test
   void aScriptInOneGroupPassesLargeArgumentsToItsCalls() {
@@ -176,6 +240,31 @@ class SmallHeapTest {
           assertFalse(reply.isError(), reply::text);
           assertEquals("value" + keys, client.ask("GET", "large").text());
           assertEquals(keys + 1, client.ask("DBSIZE").number());
+        }
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
+  /** A router copies the names of keys many times when it fetches their values. */
+  @Test
+  void commandsWithLongKeysCopyValuesBetweenGroups() {
+    try (TestCluster cluster = TestCluster.configured(1, 2, "--set=placement.pins=manual")) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(256, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        for (int length : List.of(80_000, 240_000)) {
+          List<String> write = new ArrayList<>(List.of("MSETEX", "100"));
+          List<String> union = new ArrayList<>(List.of("BITOP", "OR", "union"));
+          for (int i = 0; i < 100; i++) {
+            String key = length + ":" + i + "k".repeat(length);
+            Collections.addAll(write, key, "value");
+            union.add(key);
+          }
+          write.add("NX");
+          assertEquals(1, client.ask(write.toArray(String[]::new)).number());
+          assertEquals(5, client.ask(union.toArray(String[]::new)).number());
         }
       }
       cluster.assertNoDeaths();

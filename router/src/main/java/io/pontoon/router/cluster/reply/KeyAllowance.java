@@ -7,13 +7,16 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Bounds the keys of a router's transactions in flight, and admits transactions in the order of
- * their arrival. The last one admitted may exceed the bound, so no transaction is too large. Shared
- * by all loops, and thread-safe.
+ * their arrival. Keys count by their {@link #weight}. The last one admitted may exceed the bound,
+ * so no transaction is too large. Shared by all loops, and thread-safe.
  */
 @NullMarked
 public final class KeyAllowance {
   /** The heap for each key of a transaction whose values are fetched or staged, about. */
   public static final long FETCHED_KEY_HEAP = 1536;
+
+  /** A key's name is copied about a dozen times, so this many bytes take as much heap as a key. */
+  private static final int NAME_BYTES_OF_KEY = 128;
 
   /** Nodes lock and release keys one by one, so more at once would only outlast the deadline. */
   private static final int KEYS_MAX = 1 << 16;
@@ -26,6 +29,11 @@ public final class KeyAllowance {
   /** {@code heap} is the number of bytes that the keys may take. */
   public KeyAllowance(long heap) {
     this.max = Math.clamp(heap / FETCHED_KEY_HEAP, 1, KEYS_MAX);
+  }
+
+  /** The number of short keys that take as much heap as these keys with their names. */
+  public static int weight(int keys, long nameBytes) {
+    return keys + (int) (nameBytes / NAME_BYTES_OF_KEY);
   }
 
   /** Puts a transaction at the end of the line. */

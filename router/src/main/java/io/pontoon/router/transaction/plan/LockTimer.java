@@ -18,6 +18,12 @@ final class LockTimer implements Runnable {
   /** The time for so many rounds of pieces, 2 GiB, does not count: one group would not need it. */
   private static final int FREE_ROUNDS = 4096;
 
+  /** Requests of this size fit the ordinary wait. It is above that of a chunk with its keys. */
+  private static final long TIMELY_BYTES_MAX = 5 << 20;
+
+  /** A busy group needs about so long for each further byte. */
+  private static final long BYTE_NANOS = 500;
+
   private final TransactionLoop loop;
 
   /** Null once the attempt is over, so that it can be collected before the timer is due. */
@@ -27,6 +33,9 @@ final class LockTimer implements Runnable {
   private long since;
   private long progressedAt;
   private int copiedRounds;
+
+  /** The size of the requests that the attempt has sent since a step last ended. */
+  private long awaitedBytes;
 
   LockTimer(TransactionLoop loop) {
     this.loop = loop;
@@ -55,6 +64,16 @@ final class LockTimer implements Runnable {
     progressedAt = loop.now();
   }
 
+  /** Called for each request, so that the wait for its reply follows its size. */
+  void sending(int bytes) {
+    awaitedBytes += bytes;
+  }
+
+  /** Called when a trial has been answered, or all groups have granted their parts. */
+  void answered() {
+    awaitedBytes = 0;
+  }
+
   long progressedAt() {
     return progressedAt;
   }
@@ -71,16 +90,17 @@ final class LockTimer implements Runnable {
     }
     long deadline = loop.clusterClient().deadline();
     long now = loop.now();
+    long patience = deadline / 2 + Math.max(0, awaitedBytes - TIMELY_BYTES_MAX) * BYTE_NANOS;
     if (now - since > DEADLINES_LOCKED_MAX * deadline) {
       attempt.fail(Failure.LOCKED_TOO_LONG);
-    } else if (now - progressedAt >= deadline / 2) {
+    } else if (now - progressedAt >= patience) {
       attempt.retry(
           0,
           Failure.of(
               "BUSY the script has held its keys and waited for a group for half of"
                   + " router.deadline; not executed"));
     } else {
-      loop.later(progressedAt + deadline / 2 - now, this);
+      loop.later(Math.min(progressedAt + patience - now, deadline / 2), this);
     }
   }
 }

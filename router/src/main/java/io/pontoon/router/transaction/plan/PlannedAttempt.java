@@ -283,6 +283,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
         order,
         () -> {
           lockedAt = context.loop.now();
+          lockTimer.answered();
           progressed();
           if (round.holdsKeys()) {
             lockTimer.start(this);
@@ -442,6 +443,11 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   }
 
   @Override
+  public void onSending(int bytes) {
+    lockTimer.sending(bytes);
+  }
+
+  @Override
   public void onGranted(int group, byte[] replies) {
     granted();
     if (triedLocked != null) {
@@ -598,6 +604,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
             : new byte[0];
     plan.encode(group, calls, checked, context.compound)
         .write(context.compound, id, List.of(), context.args);
+    lockTimer.sending(CommandCodec.sizeBound(context.args));
     GroupLink link = context.link(group);
     if (link == null) {
       moved(group);
@@ -618,6 +625,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
             plan.tried(group, ReplyScan.number(reply, time), ReplyScan.number(reply, ahead));
           }
           first.session.answered();
+          lockTimer.answered();
           proceed(Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, ahead), reply.length), then);
         },
         rejected);

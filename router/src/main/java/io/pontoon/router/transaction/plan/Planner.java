@@ -47,12 +47,6 @@ public final class Planner {
   /** In place of a reply that is too long to be remembered. */
   private static final byte[] NO_VALUE = "$-1\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  private static final byte[] NOT_SET = ":0\r\n".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] SET = ":1\r\n".getBytes(StandardCharsets.US_ASCII);
-
-  /** A shorter MSETNX is evaluated on fetched values, which adds no hits or misses to INFO. */
-  private static final int FETCHED_NEW_KEYS_MAX = 1024;
-
   private static final int GUESSED_BYTES_MAX = 4096;
 
   private final TransactionContext context;
@@ -237,36 +231,12 @@ public final class Planner {
           flags,
           !isReplyUsed && !spec.isOfAllKeys() && maySkipTrial(spec) ? OK : null,
           then);
-    } else if (TransactionParts.isOfNewKeys(spec)
-        && parts.keyCount() > FETCHED_NEW_KEYS_MAX
-        && maySkipTrial(spec)) {
-      setIfAllAreNew(spec, flags, args, parts, then);
+    } else if (NewKeysProbe.suits(spec, parts) && maySkipTrial(spec)) {
+      new NewKeysProbe(this, context.rows.table(), spec, flags, args)
+          .run(reply -> finish(parts, flags, reply, then), then);
     } else {
       callWithValues(spec, flags, args, parts, then);
     }
-  }
-
-  /** An MSETNX needs no values: if none of its keys exists, each group's share succeeds. */
-  private void setIfAllAreNew(
-      CommandSpec spec, int flags, Args args, TransactionParts parts, Consumer<byte[]> then) {
-    List<byte[]> keys = new ArrayList<>();
-    for (cursor.reset(spec, args); cursor.next(); ) {
-      keys.add(args.bytes(cursor.index()));
-    }
-    call(
-        context.rows.table().find("exists"),
-        flags,
-        Args.of(keys),
-        true,
-        found -> {
-          if (ReplyScan.isError(found, 0)) {
-            then.accept(found);
-          } else if (ReplyScan.number(found, 0) > 0) {
-            then.accept(NOT_SET);
-          } else {
-            finish(parts, flags, SET, then);
-          }
-        });
   }
 
   /** Fetches the values or elements that a command needs, or stages values that are too large. */
@@ -281,7 +251,10 @@ public final class Planner {
     for (cursor.reset(spec, args); cursor.next(); ) {
       hash = 31 * hash + Arrays.hashCode(args.bytes(cursor.index()));
     }
-    if (attempt.hasLargeValues(hash) && locked.transfer(spec, flags, args, then)) {
+    boolean writesMany =
+        TransactionParts.writesEachKey(spec)
+            && parts.keyWeight() > TransactionParts.ASSIGNED_KEYS_MAX;
+    if ((writesMany || attempt.hasLargeValues(hash)) && locked.transfer(spec, flags, args, then)) {
       return;
     }
     attempt.fetches(hash);

@@ -40,9 +40,14 @@ public record Plan(
     ARCHIVE,
     /** A Redis follows a mirror of the archive, and is compared with the cluster at the end. */
     MIRROR,
+    /** A standby follows the archive, and is promoted and compared with the cluster at the end. */
+    STANDBY,
     /** The nodes get more data than memory. */
     COLD_VALUES,
-    /** Frames are delayed, and clients that pipeline share their connection among callers. */
+    /**
+     * The processes are in three zones, frames are delayed, and clients that pipeline share their
+     * connection among callers.
+     */
     DELAY
   }
 

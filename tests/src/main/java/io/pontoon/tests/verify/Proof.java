@@ -89,6 +89,8 @@ final class Proof {
             plan.has(Plan.Feature.ARCHIVE) ? new Archiving(dir, router, plan.seconds()) : null;
         Mirroring mirroring =
             plan.has(Plan.Feature.MIRROR) ? new Mirroring(dir, router, archiving) : null;
+        Standby standby =
+            plan.has(Plan.Feature.STANDBY) ? new Standby(dir, router, archiving) : null;
         Delay delay = plan.has(Plan.Feature.DELAY) ? new Delay(world.routers()) : null;
         Growth growth = Growth.isNeededBy(plan) ? new Growth(world.routers(), plan) : null) {
       writer.nemesis("seed", Long.toString(plan.seed()));
@@ -122,11 +124,18 @@ final class Proof {
       if (mirroring != null) {
         mirroring.judge(remarks::add, objections::add);
       }
+      if (standby != null) {
+        standby.judge(remarks::add, objections::add);
+      }
       if (archiving != null) {
         archiving.judge(remarks::add, objections::add);
       }
       world.tend();
     }
+    examine(world);
+  }
+
+  private void examine(World world) throws StartupException {
     if (world.stops() > 0) {
       remarks.add("nodes that stopped because of their disk, as they should: " + world.stops());
     }

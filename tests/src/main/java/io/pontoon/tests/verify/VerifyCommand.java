@@ -126,6 +126,13 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   private boolean mirror;
 
   @Option(
+      names = "--standby",
+      description =
+          "Like --archive, and feed a standby cluster from a mirror of the archive. At the end,"
+              + " promote the standby and compare it with the cluster.")
+  private boolean standby;
+
+  @Option(
       names = "--cold-values",
       description =
           "Give the nodes tiering and little memory, add more data than fits, and read it back.")
@@ -134,8 +141,9 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   @Option(
       names = "--delay",
       description =
-          "Delay every frame to a node by 2 ms, as between zones. The clients that pipeline then"
-              + " send to all groups while their earlier commands are in flight.")
+          "Put the nodes and routers in three zones, and delay every frame to a node by 2 ms. The"
+              + " clients that pipeline then send to all groups while their earlier commands are in"
+              + " flight.")
   private boolean delay;
 
   @Option(
@@ -255,11 +263,14 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
     if (autoShards) {
       features.add(Plan.Feature.AUTO_SHARDS);
     }
-    if (archive || mirror) {
+    if (archive || mirror || standby) {
       features.add(Plan.Feature.ARCHIVE);
     }
     if (mirror) {
       features.add(Plan.Feature.MIRROR);
+    }
+    if (standby) {
+      features.add(Plan.Feature.STANDBY);
     }
     if (coldValues) {
       features.add(Plan.Feature.COLD_VALUES);

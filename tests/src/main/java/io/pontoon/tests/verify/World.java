@@ -31,6 +31,7 @@ final class World implements AutoCloseable {
   private static final long STEP_NANOS = 50_000_000;
   private static final int CONNECT_MILLIS = 1_000;
   private static final int COPIES = 3;
+  private static final int ZONES = 3;
 
   private final LocalCluster cluster;
   private final Net net;
@@ -41,6 +42,7 @@ final class World implements AutoCloseable {
   private final List<LocalProcess> paused = new ArrayList<>();
   private final List<String> remarks = new ArrayList<>();
   private final Changes changes;
+  private final boolean hasZones;
 
   private World(LocalCluster cluster, Net net, FaultFiles files, Watchdog watchdog, Plan plan)
       throws StartupException {
@@ -48,6 +50,7 @@ final class World implements AutoCloseable {
     this.net = net;
     this.files = files;
     this.watchdog = watchdog;
+    this.hasZones = plan.has(Plan.Feature.DELAY);
     this.changes =
         new Changes(
             routers,
@@ -98,6 +101,10 @@ final class World implements AutoCloseable {
     for (LocalProcess node : cluster.nodes()) {
       breakable(node);
     }
+    if (plan.has(Plan.Feature.DELAY)) {
+      spreadOverZones(cluster.nodes(), "node.zone");
+      spreadOverZones(cluster.routers(), "router.zone");
+    }
     cluster.start();
     World world = new World(cluster, net, files, watchdog, plan);
     if (plan.changesMembers()) {
@@ -113,9 +120,23 @@ final class World implements AutoCloseable {
         StandardOpenOption.APPEND);
   }
 
+  private static void spreadOverZones(List<LocalProcess> processes, String setting)
+      throws IOException {
+    for (int i = 0; i < processes.size(); i++) {
+      Files.writeString(
+          processes.get(i).home().resolve(LocalProcess.CONFIG),
+          setting + ": " + zone(i) + "\n",
+          StandardOpenOption.APPEND);
+    }
+  }
+
+  private static String zone(int index) {
+    return "zone" + (1 + index % ZONES);
+  }
+
   /** Starts one more node, which joins the cluster, and returns its name. */
   String addNode() throws IOException, StartupException {
-    LocalProcess node = cluster.addNode(null);
+    LocalProcess node = cluster.addNode(hasZones ? zone(members.size() - routers.size()) : null);
     breakable(node);
     members.put(node.name(), new Member(node));
     node.start();

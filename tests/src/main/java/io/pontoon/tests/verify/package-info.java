@@ -10,7 +10,8 @@
  * <p>{@code --auto-shards} starts with one group, as a new cluster does, and adds 5 MB of keys that
  * split groups at 1 MB; a run without a split fails. {@code --archive} runs an archiver throughout.
  * At the end it replays every base, restores the last point, and compares that with the cluster,
- * key by key. {@code --mirror} does the same with a Redis that follows a mirror of that archive.
+ * key by key. {@code --mirror} does the same with a Redis that follows a mirror of that archive,
+ * and {@code --standby} with a standby cluster, which it promotes first.
  *
  * <p>{@code --cold-values} makes those keys and groups eight times as large, and gives each node 16
  * MB of memory and tiering. Each write of such a key is followed by a read of a random earlier one,

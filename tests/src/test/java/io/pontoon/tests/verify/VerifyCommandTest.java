@@ -170,6 +170,25 @@ class VerifyCommandTest {
   }
 
   @Test
+  void aStandbyOfAClusterInThreeZonesIsPromotedAndEqual() {
+    Ended run =
+        verify(
+            "--time",
+            "30",
+            "--nemesis",
+            "kill",
+            "--standby",
+            "--delay",
+            "--clients",
+            "8",
+            "--rate",
+            "200",
+            "--no-namespaces");
+    run.says("standby: promoted, and equal to the cluster");
+    run.ends("verdict: ok\n", 0);
+  }
+
+  @Test
   void validateIsAnotherNameAndQuickIsShorter() {
     assertEquals(60, seconds("validate"));
     assertEquals(15, seconds("quick"));

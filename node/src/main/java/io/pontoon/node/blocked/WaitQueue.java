@@ -29,6 +29,12 @@ public final class WaitQueue {
   private static final Comparator<Command> IN_ORDER =
       Comparator.comparingLong(Command::ticket).thenComparingLong(Command::arrival);
 
+  /**
+   * The keys of a command with more are not counted. Each of its keys has a queue, so the counts
+   * would take memory in the square of their number.
+   */
+  private static final int COUNTED_KEYS_MAX = 64;
+
   /** The commands that pop from one type of value. */
   private static final class Poppers {
     /**
@@ -51,6 +57,9 @@ public final class WaitQueue {
   /** For each key, how often the commands in this queue name it. */
   private final Map<ByteBuffer, Integer> keyCounts = new LinkedHashMap<>();
 
+  /** The number of commands whose keys are missing from {@link #keyCounts}. */
+  private int uncounted;
+
   WaitQueue(ByteBuffer key) {
     this.key = key;
   }
@@ -65,17 +74,25 @@ public final class WaitQueue {
 
   void add(Command command) {
     if (all.add(command)) {
-      command.keys().forEach(each -> keyCounts.merge(each, 1, Integer::sum));
+      count(command, 1);
       index(command);
     }
   }
 
   void remove(Command command) {
     if (all.remove(command)) {
-      for (ByteBuffer each : command.keys()) {
-        keyCounts.computeIfPresent(each, (same, count) -> count == 1 ? null : count - 1);
-      }
+      count(command, -1);
       unindex(command);
+    }
+  }
+
+  private void count(Command command, int sign) {
+    if (command.keys().size() > COUNTED_KEYS_MAX) {
+      uncounted += sign;
+      return;
+    }
+    for (ByteBuffer each : command.keys()) {
+      keyCounts.merge(each, sign, (count, change) -> count + change == 0 ? null : count + change);
     }
   }
 
@@ -159,7 +176,8 @@ public final class WaitQueue {
     // sides together, and stop when the shorter side ends.
     boolean noneLocked =
         !locks.hasHolders()
-            || (keyCounts.size() < called.size()
+            || (uncounted == 0
+                && keyCounts.size() < called.size()
                 && keyCounts.keySet().stream().noneMatch(each -> isLocked(each, locks)));
     Iterator<Command> ahead = called.headSet(command, false).iterator();
     Iterator<Command> behind = called.tailSet(command, false).iterator();
@@ -199,7 +217,8 @@ public final class WaitQueue {
   /** Every key that the commands name, in the order of its first appearance. */
   Set<ByteBuffer> namedKeys() {
     Set<ByteBuffer> named = new LinkedHashSet<>();
-    for (Iterator<Command> each = all.iterator(); named.size() < keyCounts.size(); ) {
+    for (Iterator<Command> each = all.iterator();
+        uncounted > 0 ? each.hasNext() : named.size() < keyCounts.size(); ) {
       named.addAll(each.next().keys());
     }
     return named;

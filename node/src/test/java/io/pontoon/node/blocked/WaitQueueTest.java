@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,18 @@ class WaitQueueTest {
     assertArrayEquals(snapshot, blocked.write(true));
     assertEquals(List.of("*2\r\n$1\r\nd\r\n$1\r\nx\r\n"), write("rpush", "d", "x", "y"));
     assertEquals(List.of("$3\r\njob\r\n"), write("rpush", "s", "job"));
+  }
+
+  /** Every replica executes the command, so memory in the square of its keys would end them all. */
+  @Test
+  void aCommandWithManyKeysTakesMemoryInProportionToThem() {
+    String[] keys = IntStream.range(0, 2_000).mapToObj(i -> "q" + i).toArray(String[]::new);
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    block(CompoundCommand.BLOCK_ID_REVISED, "blpop " + String.join(" ", keys) + " 0", keys);
+    long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+    assertTrue(allocated < 10_000L * keys.length, () -> allocated + " bytes");
+    assertEquals(List.of("*2\r\n$5\r\nq1999\r\n$1\r\nx\r\n"), write("rpush", "q1999", "x"));
+    assertEquals(List.of(), write("rpush", "q0", "x"));
   }
 
   @Test

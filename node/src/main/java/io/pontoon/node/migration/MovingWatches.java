@@ -10,13 +10,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The watched keys of a group's frozen slots, which travel with each slot's last piece. They are in
- * no snapshot: a leader that lacks them sends none, and their transactions then return nil.
+ * no snapshot: a leader that lacks them sends none, and their transactions then return nil. A
+ * group's limit on its watches also bounds these.
  */
 @NullMarked
 public final class MovingWatches {
-  /** The limit for one slot, which keeps its last piece small. Further watches fail. */
-  private static final int BYTES_MAX = 1 << 20;
-
   static final byte[] NONE = {};
 
   /**
@@ -35,17 +33,21 @@ public final class MovingWatches {
   public void frozen(SlotChange.Freeze freeze, List<Watched> keys) {
     ByteWriter to = new ByteWriter(0);
     for (Watched each : keys) {
-      if (to.length() + each.key.length <= BYTES_MAX) {
-        to.putLong(each.watch);
-        to.putLong(each.state);
-        to.putSized(each.key, 0, each.key.length);
-      }
+      to.putLong(each.watch);
+      to.putLong(each.state);
+      to.putSized(each.key, 0, each.key.length);
     }
     bySlot.put(freeze.slot(), new Frozen(freeze.move(), to));
   }
 
   void gone(int slot) {
     bySlot.remove(slot);
+  }
+
+  /** The size of a frozen slot's watches. */
+  int bytes(int slot) {
+    Frozen frozen = bySlot.get(slot);
+    return frozen == null ? 0 : frozen.encoded.length();
   }
 
   /** The bytes for {@link SlotChange.Piece#watches}. */

@@ -153,7 +153,8 @@ public final class SlotCopy implements KeyChangeListener {
       long before = bytes;
       pending = piece(stamp);
       wasComplete |= completes(pending);
-      patience = Math.min(bytes - before, PIECE_BYTES) * AGAIN_NANOS_PER_BYTE;
+      patience =
+          Math.min(bytes - before + pending.watches().length, PIECE_BYTES) * AGAIN_NANOS_PER_BYTE;
       sent = false;
     }
     if (pending != null) {
@@ -219,6 +220,8 @@ public final class SlotCopy implements KeyChangeListener {
     debt = Math.max(0, debt - keys.length() / 2);
     bytes += keys.length();
     boolean last = isFrozen() && isScanned() && todo.isEmpty() && number > 0;
+    // Many watches get a piece without keys, so that no piece exceeds the largest command.
+    last &= keys.length() == 0 || slots.movingWatches().bytes(move.slot()) <= PIECE_BYTES;
     byte[] mailboxes = new byte[0];
     if (last) {
       if (subscriptions == null) {

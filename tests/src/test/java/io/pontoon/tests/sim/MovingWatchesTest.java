@@ -1,13 +1,16 @@
 package io.pontoon.tests.sim;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,31 @@ final class MovingWatchesTest extends Scenario {
     moveTo(1);
     moveTo(2);
     assertEquals("[+OK]", run("MULTI; " + write + "; EXEC"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void megabytesOfWatchedKeysMoveWithTheirSlot(boolean isChanged) {
+    world.close();
+    start(
+        1,
+        config ->
+            config
+                .with(NodeConfig.WAL_MAX_RECORD_BYTES, 4L << 20)
+                .with(NodeConfig.WAL_SEGMENT_BYTES, 8L << 20)
+                .with(NodeConfig.WAL_BYTES_MAX, 128L << 20)
+                .with(NodeConfig.RAFT_LOG_BYTES_MAX, 64L << 20));
+    watcher = client();
+    String prefix = "{" + moving + "}" + "k".repeat(1_000);
+    for (int i = 0; i < 1_500; i += 10) {
+      run(
+          IntStream.range(i, i + 10)
+              .mapToObj(key -> prefix + key)
+              .collect(joining(" ", "WATCH ", "")));
+    }
+    moveTo(2);
+    check((isChanged ? "INCR " + prefix : "INCR other") + 1_499, ":1");
+    assertEquals(isChanged ? NIL : "[+OK]", run("MULTI; SET staying 1; EXEC"));
   }
 
   @Test

@@ -39,6 +39,9 @@ public final class TransactionParts {
 
   private static final int FEW_KEYS = 1024;
 
+  /** A further use of a key takes about as much heap as so many bytes of a name. */
+  private static final int REPEAT_BYTES = 40;
+
   final RouteTable table;
 
   /** All that there are, ascending: for commands that concern all keys. */
@@ -79,10 +82,14 @@ public final class TransactionParts {
 
   private boolean hasEveryKey = true;
 
-  /** The keys of all commands, with their repetitions, and the bytes of their names. */
-  private int keyUses;
+  /** See {@link #keyCount}. */
+  private int keyCount;
 
+  /** The bytes of the names of those keys. */
   private long keyBytes;
+
+  /** The same for their further uses, each with {@link #REPEAT_BYTES} more. */
+  private long repeatedBytes;
 
   /** Whether a MULTI block has an XREADGROUP over several groups. */
   private boolean mayFailInPart;
@@ -147,7 +154,9 @@ public final class TransactionParts {
       Part part = part(table.groupOf(slot));
       part.watched.add(args.bytes(i));
       part.watches.add(ByteBuffer.wrap(args.array()).getLong(args.offset(0)));
-      allKeys.putIfAbsent(ByteBuffer.wrap(args.bytes(i)), false);
+      ByteBuffer key = ByteBuffer.wrap(part.watched.getLast());
+      count(key);
+      allKeys.putIfAbsent(key, false);
     }
   }
 
@@ -228,12 +237,21 @@ public final class TransactionParts {
     return spec.across() == Across.ALL_OR_NONE || spec.across() == Across.PAIRS_WITH_OPTIONS;
   }
 
+  /** Counts a use of a key, and returns whether the key is not among those kept. */
+  private boolean count(ByteBuffer key) {
+    if (allKeys.containsKey(key)) {
+      repeatedBytes += key.remaining() + REPEAT_BYTES;
+      return false;
+    }
+    keyCount++;
+    keyBytes += key.remaining();
+    return true;
+  }
+
   /** Keeps or counts the key at which the cursor stands. */
   private void addKey(CommandSpec spec, Args args, Part part) {
     ByteBuffer key = ByteBuffer.wrap(args.bytes(keys.index()));
-    keyUses++;
-    keyBytes += key.remaining();
-    if (allKeys.size() >= keysKeptMax && !allKeys.containsKey(key)) {
+    if (count(key) && allKeys.size() >= keysKeptMax) {
       hasEveryKey = false;
       return;
     }
@@ -467,14 +485,19 @@ public final class TransactionParts {
     return hasEveryKey;
   }
 
-  /** The number of keys, each counted as often as it is used. */
+  /** The number of keys. A key that was left out counts each time that it is used. */
   public int keyCount() {
-    return keyUses;
+    return keyCount;
   }
 
   /** The {@link KeyAllowance#weight} of the keys. */
   public int keyWeight() {
-    return KeyAllowance.weight(keyUses, keyBytes);
+    return KeyAllowance.weight(keyCount, keyBytes);
+  }
+
+  /** As {@link #keyWeight}, with all uses of the keys. */
+  public int weightOfUses() {
+    return KeyAllowance.weight(keyCount, keyBytes + repeatedBytes);
   }
 
   /** The kept keys, and whether they may be changed. */

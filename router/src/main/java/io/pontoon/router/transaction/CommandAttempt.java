@@ -379,11 +379,20 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   protected void failed(Failure failure) {
     if (first.transfers.stagesAfter(failure)) {
       giveUp(() -> context.loop.later(0, batch::begin));
-    } else if (failure.is(Failure.Kind.TOO_LARGE) && mayAvoidFetch()) {
+    } else if ((failure.is(Failure.Kind.TOO_LARGE) && mayAvoidFetch())
+        || mayBeLaterError(failure)) {
       giveUp(() -> context.loop.later(0, history::handOver));
     } else {
       fail(failure);
     }
+  }
+
+  /** Whether another group may have refused an earlier key of the command. A plan finds that. */
+  private boolean mayBeLaterError(Failure failure) {
+    return first.spec.across() == Across.ALL_OR_NONE
+        && (failure.is(Failure.Kind.ERR) || failure.is(Failure.Kind.WRONGTYPE))
+        && parts.parts().size() > 1
+        && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS;
   }
 
   @Override

@@ -92,7 +92,7 @@ final class CommandBatch implements Runnable {
    */
   private void beginTransfer(TransactionParts parts) {
     ClientTransaction only = batch.first();
-    int weight = parts.keyWeight();
+    int weight = parts.weightOfUses();
     long heap =
         KeyAllowance.FETCHED_KEY_HEAP * weight
             - (only.isGathered ? SPARE_KEY_HEAP * parts.keyCount() : 0);
@@ -105,7 +105,7 @@ final class CommandBatch implements Runnable {
       NumberedWrite numbered = only.numbered;
       Command block = release();
       planning().gather(block, () -> rerun.run(block, numbered));
-    } else if (weight > TransactionParts.ASSIGNED_KEYS_MAX
+    } else if (parts.keyWeight() > TransactionParts.ASSIGNED_KEYS_MAX
         && parts.clusterVersion() >= ClusterVersion.LOCKED_TRIALS
         && (only.isExec() || TransactionParts.writesEachKey(only.spec))) {
       // The plan begins in a later turn, when no caller on the stack still holds the parts.

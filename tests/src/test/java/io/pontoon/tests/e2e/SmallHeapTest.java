@@ -271,6 +271,26 @@ class SmallHeapTest {
     }
   }
 
+  @Test
+  void aBlockThatWatchesLongKeysCopiesAValueBetweenGroups() {
+    try (TestCluster cluster = TestCluster.configured(1, 6, "--set=placement.pins=manual")) {
+      cluster.restart("node1", command -> withHeap(1024, command));
+      cluster.restart(TestCluster.router(), command -> withHeap(256, command));
+      cluster.awaitWritable();
+      try (RespConnection client = cluster.connect()) {
+        String source = keyApartFromLarge(client);
+        client.ask("SET", source, "value");
+        for (int i = 0; i < 24; i++) {
+          client.ask("WATCH", i + "k".repeat(1_000_000));
+        }
+        Reply reply = renameAfterWrites(client, source, 100);
+        assertFalse(reply.isError(), reply::text);
+        assertEquals("value", client.ask("GET", "large").text());
+      }
+      cluster.assertNoDeaths();
+    }
+  }
+
   private static Reply renameAfterWrites(RespConnection client, String source, int keys) {
     client.ask("MULTI");
     for (int first = 0; first < keys; first += 100) {

@@ -106,7 +106,18 @@ final class LockedCalls {
     }
     TransactionParts parts = planner.split(spec, flags, args);
     if (TransactionParts.canBeVetoed(spec) || parts.splitPairs(spec, args)) {
-      finish(spec, parts, flags, reply -> reply[0] == '-' || reply[1] == '0', then);
+      finish(
+          spec,
+          parts,
+          flags,
+          reply -> reply[0] == '-' || reply[1] == '0',
+          reply -> {
+            if (reply[0] == '-' && spec.across() == Across.ALL_OR_NONE) {
+              findFirstError(spec, flags, args, 0, args.count() / spec.keyStep(), reply, then);
+            } else {
+              then.accept(reply);
+            }
+          });
       return true;
     }
     StagingPlan staging = StagingPlan.of(rows, spec, args, parts, attempt::name, staged);
@@ -118,6 +129,44 @@ final class LockedCalls {
     staging.ask();
     new Staging(spec, staging, parts, allowed, planner.heldBytes(), then).ask();
     return true;
+  }
+
+  /**
+   * Bisects a refused command, because one group reports the error of the first key that has one.
+   *
+   * @param sound the command has no error in so many of its first keys
+   * @param failing it has {@code error} in so many of them
+   */
+  private void findFirstError(
+      CommandSpec spec,
+      int flags,
+      Args args,
+      int sound,
+      int failing,
+      byte[] error,
+      Consumer<byte[]> then) {
+    if (failing - sound <= 1) {
+      then.accept(error);
+      return;
+    }
+    int middle = (sound + failing) >>> 1;
+    Args prefix = new Args();
+    prefix.reset(args.array());
+    for (int i = 0; i < middle * spec.keyStep(); i++) {
+      prefix.add(args.offset(i), args.length(i));
+    }
+    TransactionParts parts = planner.split(spec, flags, prefix);
+    tryParts(
+        parts,
+        callsOf(parts, flags),
+        () -> {
+          byte[] earlier = Planner.firstError(parts);
+          if (earlier == null) {
+            findFirstError(spec, flags, args, middle, failing, error, then);
+          } else {
+            findFirstError(spec, flags, args, sound, middle, earlier, then);
+          }
+        });
   }
 
   /** Takes the steps of a {@link StagingPlan}. */

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.large;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -113,6 +114,24 @@ final class ManyKeysTest extends Scenario {
     check("MULTI; DBSIZE; JSON.MSET " + documents + "; DBSIZE; EXEC", "[:17000, +OK, :34000]");
     check("MULTI; MGET a0 a7 a16999 b0; JSON.GET c16999; EXEC", "[[$1, $1, $1, $null], $3]");
     assertSlotsStayed();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3", "3, 3", "3, 9000"})
+  void aRefusedCommandReportsTheErrorOfItsFirstBadKey(int groups, int count) {
+    begin(groups);
+    String documents = pairs("d", count, "$ 1");
+    for (int i = 0; i < 3; i++) {
+      check("SET word" + i + " 1", "+OK");
+      String wrongType = " word" + i + " $ 1";
+      String wrongPath = " none" + i + " $.a 1";
+      String first = call("JSON.MSET " + documents + wrongType + wrongPath);
+      assertEquals(call("JSON.MSET" + wrongType), first);
+      String second = call("JSON.MSET " + documents + wrongPath + wrongType);
+      assertEquals(call("JSON.MSET" + wrongPath), second);
+      assertNotEquals(first, second);
+    }
+    check("DBSIZE", ":3");
   }
 
   /** One group would execute the command long before the deadline, so its keys earn more time. */

@@ -5,11 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.SlotOwners;
 import io.pontoon.node.replica.machine.KeyRanks;
@@ -41,26 +37,9 @@ class MessagesTest {
   /** What a message of a few hundred bytes may take: a map has places for 16,384 slots, twice. */
   private static final long ALLOCATED_MAX = 1 << 20;
 
-  private static final List<String> DECODERS =
-      List.of(MessageCodec.class.getName() + ".decode", Frame.class.getName() + ".message");
-
-  private static final List<Class<? extends Record>> MESSAGES =
-      new ClassFileImporter()
-              .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-              .importPackages("io.pontoon")
-              .stream()
-              .flatMap(type -> type.getMethodCallsFromSelf().stream())
-              .filter(call -> DECODERS.contains(call.getTarget().getFullName().split("\\(")[0]))
-              .flatMap(call -> call.getOrigin().getReferencedClassObjects().stream())
-              .map(named -> named.getRawType())
-              .filter(JavaClass::isRecord)
-              .distinct()
-              .<Class<? extends Record>>map(type -> type.reflect().asSubclass(Record.class))
-              .toList();
-
   @Provide
   static Arbitrary<Class<? extends Record>> messages() {
-    return Arbitraries.of(MESSAGES);
+    return Arbitraries.of(MessageFields.MESSAGES);
   }
 
   @Property(tries = 1000)

@@ -1,5 +1,6 @@
 package io.pontoon.node.lane.capacity;
 
+import io.pontoon.common.codec.WhenAbsent;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.command.GrowthRoom;
 import io.pontoon.node.lane.capacity.GrowthGrants.Ask;
@@ -40,6 +41,7 @@ public final class GrowthClaims {
   public record Report(
       boolean isBounded, GrowthRoom room, List<Ask> asks, List<Ask> granted, boolean isContended) {
     /** It takes no bytes in a heartbeat, and is what the heartbeat of an older build reads as. */
+    @WhenAbsent
     public static final Report NONE =
         new Report(false, new GrowthRoom(0, 0, 0), List.of(), List.of(), false);
   }

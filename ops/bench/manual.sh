@@ -18,6 +18,7 @@ measure_section() {
     applications)
       measure ops/bench/apps.sh --replicated --beside 6 --beside 24 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
         --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set set-16 get-16
+      measure ops/bench/apps.sh --rounds 5 --warm-up 150 bullmq
       ;;
     three-zones)
       measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --from other,leader --chart ops/docs/zones.svg

@@ -29,7 +29,7 @@ final class MessageFields {
               .importPackages("io.pontoon")
               .stream()
               .flatMap(type -> type.getMethodCallsFromSelf().stream())
-              .filter(call -> DECODERS.contains(call.getTarget().getFullName().split("\\(")[0]))
+              .filter(call -> DECODERS.contains(call.getTarget().getFullName().split("\\(", -1)[0]))
               .flatMap(call -> call.getOrigin().getReferencedClassObjects().stream())
               .map(named -> named.getRawType())
               .filter(JavaClass::isRecord)

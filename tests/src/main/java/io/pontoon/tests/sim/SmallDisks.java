@@ -37,6 +37,9 @@ public final class SmallDisks {
   /** The rounds in a row without a new key, after which the cluster counts as full. */
   private static final int REFUSED_ROUNDS = 6;
 
+  /** The snapshot of a group without keys, which is mostly its table of slots. */
+  private static final long EMPTY_SNAPSHOT_BYTES = 145 << 10;
+
   private static final int COLLECTIONS = 4;
   private static final int DELETED_AT_ONCE = 200;
 
@@ -68,6 +71,7 @@ public final class SmallDisks {
       }
     }
     deleteAll();
+    world.nodes().forEach(SmallDisks::fitEmptyGroups);
     for (GroupInfo group : world.watch().map().groups()) {
       String key = world.keyOf(group.id());
       if (key != null) {
@@ -106,6 +110,21 @@ public final class SmallDisks {
           config
               .with(NodeConfig.MEMORY_MAX, memory)
               .with(NodeConfig.TIERING_DATA_MAX, isTiered ? 20 * memory : 0));
+    }
+  }
+
+  /**
+   * With so little memory, the cluster may split into dozens of groups while it fills. No deletion
+   * shrinks their empty snapshots, so a disk that these alone would half fill is enlarged.
+   */
+  private static void fitEmptyGroups(SimNode node) {
+    NodeCore core = node.core();
+    long replicas =
+        core == null
+            ? 0
+            : core.lanes().all().stream().mapToLong(lane -> lane.report().groups()).sum();
+    if (2 * replicas * EMPTY_SNAPSHOT_BYTES > node.disk().totalBytes()) {
+      node.disk().resize(2 * replicas * EMPTY_SNAPSHOT_BYTES);
     }
   }
 

@@ -59,8 +59,19 @@ final class Archiving implements AutoCloseable {
                 baseEvery));
   }
 
-  String url() {
+  private String url() {
     return archive.toString();
+  }
+
+  /** Starts a mirror of the archive, with its files in {@code mirrorHome}. */
+  Companion startMirror(Path mirrorHome, int port, String... options)
+      throws IOException, StartupException {
+    // A mirror refuses to start without an archive.
+    awaitPointAfter(0);
+    List<String> command =
+        withKey("mirror", url(), "--port=" + port, "--data-dir=" + mirrorHome.resolve("data"));
+    command.addAll(List.of(options));
+    return new Companion(mirrorHome, command);
   }
 
   private static String randomKey() {
@@ -94,7 +105,7 @@ final class Archiving implements AutoCloseable {
   }
 
   /** Waits until the archive can restore a point after this time. */
-  Catalog awaitPointAfter(long wallMillis) throws IOException, StartupException {
+  private Catalog awaitPointAfter(long wallMillis) throws IOException, StartupException {
     Sealer sealer = Sealer.encrypting(MasterKeys.read(key), Randomness.system());
     long deadline = Clock.system().monotonicNanos() + CAUGHT_UP_WITHIN_SECONDS * 1_000_000_000L;
     while (Clock.system().monotonicNanos() - deadline < 0) {
@@ -115,7 +126,7 @@ final class Archiving implements AutoCloseable {
   }
 
   /** The command line of a verb that reads or writes the archive. */
-  List<String> withKey(String... arguments) throws StartupException {
+  private List<String> withKey(String... arguments) throws StartupException {
     List<String> command = Commands.pontoon(arguments);
     command.addAll(List.of("--archive.key-file", key.toString()));
     return command;

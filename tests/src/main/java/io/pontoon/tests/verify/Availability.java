@@ -22,6 +22,7 @@ final class Availability {
   static final int ALL = -1;
 
   private static final int STEPS_OF_A_DOUBLING = 32;
+  private static final String AND = " + ";
 
   /**
    * A time without an answer.
@@ -31,7 +32,11 @@ final class Availability {
    * @param lasted nanoseconds
    * @param during what was done to the cluster meanwhile, empty for nothing
    */
-  record Window(int group, long at, long lasted, String during) {}
+  record Window(int group, long at, long lasted, String during) {
+    boolean overlapsSeveralFaults() {
+      return during.contains(AND);
+    }
+  }
 
   private static final class Deed {
     final String what;
@@ -120,7 +125,7 @@ final class Availability {
           deeds.stream()
               .filter(deed -> deed.from < until && deed.to > group.waitingSince)
               .map(deed -> deed.what)
-              .collect(Collectors.joining(" + "));
+              .collect(Collectors.joining(AND));
       group.windows.add(new Window(number, group.waitingSince, lasted, during));
       group.total += lasted;
     }

@@ -4,37 +4,92 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.ops.client.RespConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** A process that runs beside the cluster for the whole run, and that no fault targets. */
 @NullMarked
 final class Companion implements AutoCloseable {
   private static final long POLL_NANOS = 200_000_000;
+  private static final String LOG = "log";
 
   private final Path home;
-  private final Process process;
+  private final List<String> command;
+  private Process process;
+  private boolean isClosed;
+  private int restarts;
 
   /** Starts it. {@code home} is a subdirectory of the cluster's directory, and gets its log. */
   Companion(Path home, List<String> command) throws IOException {
     this.home = Files.createDirectories(home);
-    this.process =
+    this.command = List.copyOf(command);
+    this.process = start(home, command);
+  }
+
+  private static Process start(Path home, List<String> command) throws IOException {
+    Process process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(home.resolve("log").toFile())
+            .redirectOutput(Redirect.appendTo(home.resolve(LOG).toFile()))
             .start();
     // The watchdog finds processes by this file.
     Files.writeString(home.resolve("pid"), process.pid() + "\n");
+    return process;
   }
 
-  void requireRunning() throws IOException {
+  /** Returns distinct ports of the loopback address that are free now. */
+  static List<Integer> freePorts(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      while (sockets.size() < count) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      }
+      return sockets.stream().map(ServerSocket::getLocalPort).toList();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  /**
+   * Restarts the process, as a supervisor would, whenever it has logged this reason and exited. It
+   * stays down after any other exit, so that a restart cannot hide a crash.
+   */
+  synchronized void restartAfter(String reason) {
+    var _ = process.onExit().thenRunAsync(() -> restartIfLogged(reason));
+  }
+
+  private synchronized void restartIfLogged(String reason) {
+    try (Stream<String> log = Files.lines(home.resolve(LOG), StandardCharsets.ISO_8859_1)) {
+      if (!isClosed && log.filter(line -> line.contains(reason)).count() > restarts) {
+        process = start(home, command);
+        restarts++;
+        restartAfter(reason);
+      }
+    } catch (IOException staysDown) {
+      // The caller's next requireRunning() reports the exit.
+    }
+  }
+
+  synchronized int restarts() {
+    return restarts;
+  }
+
+  synchronized void requireRunning() throws IOException {
     if (!process.isAlive()) {
       throw new IOException(
           "the %s ended with exit code %d; see %s"
-              .formatted(home.getFileName(), process.exitValue(), home.resolve("log")));
+              .formatted(home.getFileName(), process.exitValue(), home.resolve(LOG)));
     }
   }
 
@@ -59,7 +114,8 @@ final class Companion implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     process.destroyForcibly().onExit().join();
   }
 }

@@ -6,9 +6,7 @@ import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -34,14 +32,10 @@ final class Mirroring implements AutoCloseable {
   Mirroring(Path dir, InetSocketAddress router, Archiving archiving)
       throws IOException, StartupException {
     this.router = router;
-    // A mirror refuses to start without an archive.
-    archiving.awaitPointAfter(0);
-    int mirrorPort;
-    try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      mirrorPort = first.getLocalPort();
-      followerPort = second.getLocalPort();
-    }
+    List<Integer> ports = Companion.freePorts(2);
+    int mirrorPort = ports.getFirst();
+    followerPort = ports.getLast();
+    mirror = archiving.startMirror(dir.resolve("mirror"), mirrorPort, "--for=redis-7.0");
     Path followerHome = dir.resolve("follower");
     follower =
         new Companion(
@@ -64,16 +58,6 @@ final class Mirroring implements AutoCloseable {
                 // The watchdog recognizes a process by the directory in its command line.
                 "--set-proc-title",
                 "no"));
-    Path mirrorHome = dir.resolve("mirror");
-    mirror =
-        new Companion(
-            mirrorHome,
-            archiving.withKey(
-                "mirror",
-                archiving.url(),
-                "--port=" + mirrorPort,
-                "--data-dir=" + mirrorHome.resolve("data"),
-                "--for=redis-7.0"));
   }
 
   /** Compares the follower with the cluster, whose clients have stopped. The archiver must run. */

@@ -96,6 +96,14 @@ record Report(Findings findings, List<String> objections, List<String> remarks) 
         all.size(),
         seconds(all.stream().mapToLong(Availability.Window::lasted).sum()),
         all.isEmpty() ? 0 : seconds(all.getFirst().lasted()));
+    listLongest(out, windows);
+    if (windows.removeIf(Availability.Window::overlapsSeveralFaults) && !windows.isEmpty()) {
+      out.println("the longest during at most one fault:");
+      listLongest(out, windows);
+    }
+  }
+
+  private static void listLongest(PrintWriter out, List<Availability.Window> windows) {
     for (Availability.Window window : windows.subList(0, Math.min(WINDOWS_TOLD, windows.size()))) {
       line(
           out,

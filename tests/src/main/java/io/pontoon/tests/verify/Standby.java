@@ -2,9 +2,7 @@ package io.pontoon.tests.verify;
 
 import io.pontoon.common.config.StartupException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,15 +26,9 @@ final class Standby implements AutoCloseable {
   Standby(Path dir, InetSocketAddress router, Archiving archiving)
       throws IOException, StartupException {
     this.router = router.getHostString() + ":" + router.getPort();
-    // A mirror refuses to start without an archive.
-    archiving.awaitPointAfter(0);
-    int mirrorPort;
-    int port;
-    try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      mirrorPort = first.getLocalPort();
-      port = second.getLocalPort();
-    }
+    List<Integer> ports = Companion.freePorts(2);
+    int mirrorPort = ports.getFirst();
+    int port = ports.getLast();
     mirrorAddress = "127.0.0.1:" + mirrorPort;
     address = "127.0.0.1:" + port;
     Path home = dir.resolve("standby");
@@ -51,15 +43,7 @@ final class Standby implements AutoCloseable {
                 "--client-port=0",
                 "--set=metrics.port=0",
                 "--data=" + home.resolve("data")));
-    Path mirrorHome = dir.resolve("standby-mirror");
-    mirror =
-        new Companion(
-            mirrorHome,
-            archiving.withKey(
-                "mirror",
-                archiving.url(),
-                "--port=" + mirrorPort,
-                "--data-dir=" + mirrorHome.resolve("data")));
+    mirror = archiving.startMirror(dir.resolve("standby-mirror"), mirrorPort);
     cluster.awaitAnswers(port, START_SECONDS);
     Path feedHome = dir.resolve("standby-import");
     feed =
@@ -75,6 +59,8 @@ final class Standby implements AutoCloseable {
                 "--retry-seconds=" + START_SECONDS,
                 // The watchdog recognizes a process by the directory in its command line.
                 "--temp-dir=" + feedHome));
+    // Each SWAPDB of the workload forces a new dump, and the import exits after several in a row.
+    feed.restartAfter("giving up after");
   }
 
   /** Promotes the standby, and compares it with the cluster. The archiver must still run. */
@@ -87,7 +73,9 @@ final class Standby implements AutoCloseable {
       Commands.run(
           Commands.pontoon("promote", "--from=" + mirrorAddress, server, "--cluster=" + router));
       Commands.run(Commands.pontoon("import", "--from=" + router, server, "--compare-only"));
-      remark.accept("standby: promoted, and equal to the cluster");
+      remark.accept(
+          "standby: promoted, and equal to the cluster; restarts of its import: "
+              + feed.restarts());
     } catch (IOException failed) {
       objection.accept("standby: " + failed.getMessage());
     }

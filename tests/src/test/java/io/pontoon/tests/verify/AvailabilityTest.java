@@ -39,6 +39,21 @@ class AvailabilityTest {
   }
 
   @Test
+  void aWindowThatSpansTwoFaultsIsToldApart() {
+    availability.add(Event.nemesis("begin", "clock node1 +5 ms", 0));
+    at(100, 1, Type.INVOKE, "g1:a");
+    at(100, 2, Type.INVOKE, "g2:a");
+    at(400, 1, Type.OK, "g1:a");
+    availability.add(Event.nemesis("heal", null, 450_000_000));
+    availability.add(Event.nemesis("begin", "kill node2", 500_000_000));
+    at(900, 2, Type.OK, "g2:a");
+    availability.end();
+    assertEquals(
+        List.of(true, false),
+        availability.windows().stream().map(Window::overlapsSeveralFaults).toList());
+  }
+
+  @Test
   void whoIsRefusedWaitsOn() {
     at(0, 1, Type.INVOKE, "g1:a");
     at(100, 1, Type.FAIL, "g1:a");

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Processes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ResourceLock(Release.CLUSTER)
 final class ChartUpgradeTest {
+  private static final Path APPS = Path.of("apps").toAbsolutePath();
   private static final String COMMIT_0_6 = "39709de4";
   private static final String COMMIT_0_7 = "bd25829e";
   private static final String NO_PODS = " --set nodes.replicas=0,routers.replicas=0";
@@ -46,17 +50,23 @@ final class ChartUpgradeTest {
             .formatted(commit, name, flags));
   }
 
+  private String tag() {
+    return release.type("sed -n 's/^appVersion: //p' charts/pontoon/Chart.yaml").strip();
+  }
+
   /** The old chart runs this build's image, unless {@code kubernetes.oldTag} names its own. */
+  private String oldTag() {
+    return System.getProperty("kubernetes.oldTag", tag());
+  }
+
   @Test
   void aRunningReleaseWithRequirepassIsUpgradedTestedAndBackedUp() throws IOException {
-    String tag = release.type("sed -n 's/^appVersion: //p' charts/pontoon/Chart.yaml").strip();
     installChartOf(
         COMMIT_0_7,
         "pontoon",
-        "--wait --set config.requirepass=word,routers.replicas=1,image.tag="
-            + System.getProperty("kubernetes.oldTag", tag));
+        "--wait --set config.requirepass=word,routers.replicas=1,image.tag=" + oldTag());
     release.type(PONTOON + "set kept yes");
-    release.upgrade("--reuse-values --wait --timeout 7m --set image.tag=" + tag);
+    release.upgrade("--reuse-values --wait --timeout 7m --set image.tag=" + tag());
     release.awaitWhole("");
     release.test();
     assertTrue(release.type(PONTOON + "get kept").contains("yes"));
@@ -73,6 +83,52 @@ final class ChartUpgradeTest {
     assertTrue(release.type("kubectl logs job/backup-now").contains("read back and verified"));
     String drained = release.type("kubectl get pods -o jsonpath={..volumes}");
     assertFalse(drained.contains("emptyDir"), drained);
+  }
+
+  @Test
+  void bullMqRunsThroughAnUpgradeThatGivesTheFoundersZones(@TempDir Path files) throws Exception {
+    installChartOf(
+        COMMIT_0_7,
+        "pontoon",
+        "--wait --timeout 7m --set 'nodes.founders=4,nodes.replicas=4,config.cluster\\.shards=6'"
+            + " --set image.tag="
+            + oldTag());
+    assertFalse(PodZones.areSpread(release));
+    String image = release.pods("node").getFirst().getSpec().getContainers().getFirst().getImage();
+    Path values = Files.writeString(files.resolve("zones.yaml"), PodZones.values(image));
+    Path log = files.resolve("jobs.log");
+    Process jobs = startJobs(log);
+    try {
+      Await.until("jobs run", Release.PATIENCE, () -> Processes.read(log).contains("working"));
+      release.upgrade("--reuse-values --values " + values + " --set image.tag=" + tag());
+      Await.until(
+          "every pod is upgraded",
+          Release.PATIENCE,
+          () -> {
+            PodZones.label(release);
+            return release.isWhole("");
+          });
+      release.type("kubectl exec deployment/pontoon-routers -- pontoon upgrade finish");
+      Await.until("the groups are spread", Release.PATIENCE, () -> PodZones.areSpread(release));
+      jobs.destroy();
+      assertTrue(jobs.waitFor(Release.PATIENCE), () -> Processes.read(log));
+      assertEquals(0, jobs.exitValue(), () -> Processes.read(log));
+      System.out.print(Processes.read(log));
+    } finally {
+      jobs.destroyForcibly();
+    }
+  }
+
+  /** At SIGTERM, the application exits with 0 if it got no error and ran each job once. */
+  private Process startJobs(Path log) throws IOException {
+    release.type(
+        "cd '%s'; [ -d node_modules ] || npm install --silent --ignore-scripts --no-package-lock"
+            .formatted(APPS));
+    String script = APPS.resolve("upgrade_jobs.mjs").toString();
+    return new ProcessBuilder("node", script, release.host() + ":" + release.port())
+        .redirectErrorStream(true)
+        .redirectOutput(log.toFile())
+        .start();
   }
 
   @Test

@@ -133,6 +133,14 @@ final class Release {
         .getItems();
   }
 
+  /** Adds or replaces labels of a pod, unless the pod is gone. */
+  void label(Pod pod, Map<String, String> labels) {
+    StringBuilder command = new StringBuilder("kubectl label --overwrite pod/");
+    command.append(pod.getMetadata().getName());
+    labels.forEach((key, value) -> command.append(' ').append(key).append('=').append(value));
+    type(command + " || true");
+  }
+
   void delete(Pod pod, long graceSeconds) {
     client.resource(pod).withGracePeriod(graceSeconds).delete();
   }
@@ -160,29 +168,25 @@ final class Release {
     return set.getSpec().getReplicas();
   }
 
-  /** All pods that are wanted are ready and of the newest revision, and {@code gone} is not one. */
   void awaitWhole(String gone) {
-    Await.until(
-        "every pod is ready",
-        PATIENCE,
-        () -> {
-          StatefulSet set =
-              client.apps().statefulSets().inNamespace(namespace).withName(nodes()).get();
-          var routers =
-              client.apps().deployments().inNamespace(namespace).withName(name + "-routers").get();
-          boolean current =
-              set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration())
-                  && set.getStatus()
-                      .getUpdateRevision()
-                      .equals(set.getStatus().getCurrentRevision())
-                  && routers
-                      .getStatus()
-                      .getObservedGeneration()
-                      .equals(routers.getMetadata().getGeneration());
-          return current
-              && isWhole("node", wanted(), gone)
-              && isWhole("router", routers.getSpec().getReplicas(), gone);
-        });
+    Await.until("every pod is ready", PATIENCE, () -> isWhole(gone));
+  }
+
+  /** All pods that are wanted are ready and of the newest revision, and {@code gone} is not one. */
+  boolean isWhole(String gone) {
+    StatefulSet set = client.apps().statefulSets().inNamespace(namespace).withName(nodes()).get();
+    var routers =
+        client.apps().deployments().inNamespace(namespace).withName(name + "-routers").get();
+    boolean current =
+        set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration())
+            && set.getStatus().getUpdateRevision().equals(set.getStatus().getCurrentRevision())
+            && routers
+                .getStatus()
+                .getObservedGeneration()
+                .equals(routers.getMetadata().getGeneration());
+    return current
+        && isWhole("node", wanted(), gone)
+        && isWhole("router", routers.getSpec().getReplicas(), gone);
   }
 
   private boolean isWhole(String component, int count, String gone) {

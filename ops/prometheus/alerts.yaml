@@ -190,6 +190,15 @@ groups:
       runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
       runbook: ops/docs/runbooks/DiskFull.md
   - alert: PontoonDiskFull
+    expr: (sum by (namespace, service, cluster) (rate(pontoon_command_failures_total{reason="misconf"}[5m]))) > 0
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} lacks disk space and rejects writes.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
+      runbook: ops/docs/runbooks/DiskFull.md
+  - alert: PontoonDiskFull
     expr: ((min by (namespace, service, cluster, node) (pontoon_disk_free_bytes) / max by (namespace, service, cluster, node) (pontoon_disk_size_bytes)) < 0.2) or ((min by (namespace, service, cluster, node) (predict_linear(pontoon_disk_free_bytes[3h], 14400)) < 0) and on (namespace, service, cluster, node) (min by (namespace, service, cluster, node) (pontoon_disk_free_bytes) / max by (namespace, service, cluster, node) (pontoon_disk_size_bytes) < 0.5))
     for: 10m
     labels:

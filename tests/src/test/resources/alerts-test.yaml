@@ -108,6 +108,22 @@ tests:
         summary: The disk of node 1 of cluster c is nearly full, or will be full within 4 hours.
         runbook: ops/docs/runbooks/DiskFull.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
+# The volume of tiering.dir is full, while the data directory has room.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_disk_free_bytes{cluster="c",node="1"}', values: '80x20'}
+  - {series: 'pontoon_disk_size_bytes{cluster="c",node="1"}', values: '100x20'}
+  - {series: 'pontoon_command_failures_total{cluster="c",reason="misconf",router="1"}', values: '0x9 5+5x10'}
+  alert_rule_test:
+  - {alertname: PontoonDiskFull, eval_time: 9m}
+  - alertname: PontoonDiskFull
+    eval_time: 13m
+    exp_alerts:
+    - exp_labels: {cluster: c, severity: critical}
+      exp_annotations:
+        summary: Cluster c lacks disk space and rejects writes.
+        runbook: ops/docs/runbooks/DiskFull.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/DiskFull?viewPanel=98300
 # Somebody tries again and again at c; at d somebody mistypes once, many times over.
 - interval: 1m
   input_series:

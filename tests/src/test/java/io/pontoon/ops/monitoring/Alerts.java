@@ -237,6 +237,12 @@ final class Alerts {
         1,
         Condition.of(free, "< " + Thresholds.DISK_FULL),
         "The disk of " + OF_NODE + " has {{ $value | humanizePercentage }} free space.");
+    // The gauges cover neither the volume of tiering.dir nor the large reserve of a small disk.
+    critical(
+        "DiskFull",
+        1,
+        Condition.of(health.failures(window(5), "reason=\"misconf\""), "> 0"),
+        "Cluster " + NAME + " lacks disk space and rejects writes.");
     warning(
         "DiskFull",
         10,

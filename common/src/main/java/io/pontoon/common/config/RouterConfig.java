@@ -92,7 +92,8 @@ public final class RouterConfig {
           "router.zone",
           word(64),
           "",
-          "this router's failure zone; follower reads prefer replicas in it");
+          "this router's failure zone; follower reads prefer replicas in it, and its traffic"
+              + " attracts leaders");
 
   public static final Setting<Integer> STOP_DELAY =
       Setting.of(

@@ -1,55 +1,46 @@
 #!/usr/bin/env bash
-# Measures the figures of ops/docs/performance.md, section by section, in about four hours:
+# Measures the figures of ops/docs/performance.md, section by section:
 #   ops/bench/manual.sh [OPTION]… [SECTION]…     all sections unless some are named
 #     --list              print the sections
 #     --before DIR        also compare the applications with the built checkout in DIR
 #     --peers DIR         keep the other servers in DIR; missing ones are installed there from conda-forge
-# It prints each command and its output. A missed target does not stop it, but makes the exit code 1.
-# Needs a quiet Linux machine, root, 16 GB of memory, 70 GB of disk below $TMPDIR, micromamba, and what .ci/install --long installs.
+# It prints each command, its output and each section's duration. A missed target does not stop it, but makes the exit code 1.
+# Needs a quiet Linux machine, root, 16 GB of memory, 40 GB of disk below $TMPDIR, micromamba, and what .ci/install --long installs.
 set -euo pipefail
 unset CDPATH
 
 # These are the anchors of the page's headings.
 sections=(applications three-zones single-commands search continuous-backup the-mirror tiering
-  tiering-at-scale long-scripts expensive-commands production-size memory-after-deletions failover network-faults)
+  expensive-commands production-size memory-after-deletions failover network-faults)
 
 measure_section() {
   case "$1" in
     applications)
-      measure ops/bench/apps.sh --replicated --beside 6 --beside 24 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
-        --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set set-16 get-16
+      measure ops/bench/apps.sh --replicated --beside 6 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
+        --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set-16 get-16
       measure ops/bench/apps.sh --rounds 5 --warm-up 150 bullmq
       ;;
     three-zones)
       measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --from other,leader --chart ops/docs/zones.svg
-      measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --from other,leader --shards 6
-      measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --shards 6 --leaders spread
+      measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --shards 6
       measure ops/bench/run zone-pipeline
       ;;
-    single-commands)
-      measure ops/bench/run figures
-      measure ops/bench/run figures --set wal.fsync=everysec
-      ;;
+    single-commands) measure ops/bench/run figures ;;
     search)
-      measure ops/bench/search.sh --rows vectors --groups 1,6 --construction 100 --rounds 5 --seconds 1.5
-      measure ops/bench/search.sh --rows tags --groups 1,6 --rounds 5 --seconds 1 --warm-up 8
+      measure ops/bench/search.sh --rows vectors --groups 1 --construction 100 --rounds 5 --seconds 1.5
+      measure ops/bench/search.sh --rows tags --groups 1 --rounds 5 --seconds 1 --warm-up 8
       ;;
-    continuous-backup) measure ops/bench/size.sh archive-lag archive-cost archive-restore ;;
+    continuous-backup) measure ops/bench/size.sh archive-lag archive-restore ;;
     the-mirror)
-      measure ops/bench/run mirror --rows lag,memory,catch-up --rate 5 --redis "$(redis)"
-      measure ops/bench/standby.py large
+      measure ops/bench/run mirror --rows lag,memory --rate 5 --redis "$(redis)"
       measure ops/bench/standby.py failover
       ;;
-    tiering) measure ops/bench/run tiering --rows load,restart,hot,cold,drain,latency,gain,walks --kvrocks "$(peer kvrocks kvrocks)/bin/kvrocks" ;;
-    tiering-at-scale)
-      measure ops/bench/run tiering --rows headline,linear --sizes 1000,10000
-      ;;
-    long-scripts) measure ops/bench/large.sh script-scan script-bullmq script-calls ;;
+    tiering) measure ops/bench/run tiering --rows load,restart,hot,drain,gain ;;
     expensive-commands) measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" ;;
-    production-size) measure ops/bench/size.sh catch-up restart-large restart-small zone add-nodes ;;
+    production-size) measure ops/bench/size.sh catch-up restart-large restart-small ;;
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
-    network-faults) measure ops/bench/run network ;;
+    network-faults) measure ops/bench/run network --rows zone,link,slow ;;
   esac
 }
 

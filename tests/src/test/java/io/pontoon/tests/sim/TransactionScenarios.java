@@ -1,12 +1,16 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.transaction.Transactions.Part;
 import io.pontoon.tests.sim.base.SimFailure;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -166,11 +170,20 @@ public final class TransactionScenarios extends Scenario {
   /** The first group only holds its keys, the second has granted its part. */
   private void routerDiesBetweenGrants() {
     expect("RPUSH <a> x", ":1");
-    holdUp("LMOVE <a> <b> LEFT LEFT", null);
+    // The first group's part is older, so that group is the first to resolve the transaction.
+    delay(router(1), leader(2), 400 * MILLI);
+    send(1, "LMOVE <a> <b> LEFT LEFT", null);
+    pass(350 * MILLI);
     delay(router(1), leader(1), MINUTE);
-    pass(HELD);
+    await("the second grant", () -> parts(2).stream().anyMatch(Part::isGranted));
+    assertEquals(List.of(false), parts(1).stream().map(Part::isGranted).toList());
     router(1).die(SimProcess.End.KILLED);
     expect("MULTI; LLEN <a>; LLEN <b>; EXEC", "[:1, :0]");
+  }
+
+  private Collection<Part> parts(int group) {
+    var machine = (KeyspaceStateMachine) world.watch().replicasOf(group).getFirst().machine();
+    return machine.transactions().parts();
   }
 
   /** The second group commits by itself while the router still waits for its grant. */

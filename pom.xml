@@ -109,6 +109,7 @@
     <test.seed.flag>@${maven.multiModuleProjectDirectory}/target/test-seed.options</test.seed.flag>
     <!-- The heap of the tests' JVM and its number of concurrent classes; written by ops/test-jvm. -->
     <test.jvm.flags>@${maven.multiModuleProjectDirectory}/target/test-jvm/${project.artifactId}.options</test.jvm.flags>
+    <test.heap.flag/>
   </properties>
 
   <dependencyManagement>
@@ -276,7 +277,7 @@
             <!-- Use only the C1 compiler, because most tests end before C2's work pays off. That includes the simulations.
                  The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew.
                  Netty tracks every buffer for leaks, but takes no stack trace at each read and write, because that slows tests with sockets. LeakCheck fails the run for a leak. -->
-            <argLine>${jvm.flags} ${test.seed.flag} ${test.jvm.flags} -ea -Xms1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.customResourceLeakDetector=io.pontoon.common.leak.RecordedLeaks</argLine>
+            <argLine>${jvm.flags} ${test.seed.flag} ${test.jvm.flags} ${test.heap.flag} -ea -Xms1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.customResourceLeakDetector=io.pontoon.common.leak.RecordedLeaks</argLine>
             <includes><include>${tests.classes}</include></includes>
             <trimStackTrace>false</trimStackTrace>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
@@ -489,6 +490,8 @@
         <properties.percent>100</properties.percent>
         <sim.cluster.worlds>80</sim.cluster.worlds>
         <sim.raft.worlds>500</sim.raft.worlds>
+        <!-- The model of a thousand nodes alone needs more than the 1 GB that two processors get. -->
+        <test.heap.flag>-Xmx4g</test.heap.flag>
       </properties>
     </profile>
     <profile>

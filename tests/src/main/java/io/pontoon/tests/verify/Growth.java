@@ -34,6 +34,9 @@ final class Growth implements AutoCloseable {
   /** The number of keys that a whole run writes, enough to fill about five groups. */
   private static final long KEYS = 5L * GROUP_VALUES;
 
+  /** One key for each round trip would be too slow to catch up after an outage. */
+  private static final int PIPELINE_KEYS = 16;
+
   private static final int CONNECT_MILLIS = 1_000;
   private static final long PAUSE_NANOS = 50_000_000;
   private static final int READ_WITHIN_SECONDS = 120;
@@ -99,14 +102,27 @@ final class Growth implements AutoCloseable {
 
   private void write(RespConnection connection) {
     while (!isStopped) {
-      boolean isDue = Clock.system().monotonicNanos() - start >= written * nanosPerKey;
-      if (isDue && !call(connection, item(written).write()).isError()) {
-        written++;
+      long due = (Clock.system().monotonicNanos() - start) / nanosPerKey + 1 - written;
+      if (due > 0 && writeNext(connection, Math.min(due, PIPELINE_KEYS))) {
         readBack(connection, random.nextLong(written));
       } else {
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
+  }
+
+  /** Writes so many keys in one pipeline. Returns false if the first of them failed. */
+  private boolean writeNext(RespConnection connection, long count) {
+    long first = written;
+    for (long number = first; number < first + count; number++) {
+      connection.send(item(number).write().toArray(String[]::new));
+    }
+    for (long number = first; number < first + count; number++) {
+      if (!connection.read().isError() && number == written) {
+        written++;
+      }
+    }
+    return written > first;
   }
 
   /** Reads a key and records a wrong value. Returns false if the reply was an error. */

@@ -151,7 +151,7 @@ class VerifyCommandTest {
     Ended run =
         verify(
             "--time",
-            "60",
+            "120",
             "--nemesis",
             "kill,pause",
             "--auto-shards",

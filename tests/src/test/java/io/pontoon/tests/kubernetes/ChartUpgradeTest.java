@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.slf4j.LoggerFactory;
 
 /** Releases of earlier charts, which come from the repository's history, are upgraded. */
 @Tag("kubernetes")
@@ -113,7 +114,7 @@ final class ChartUpgradeTest {
       jobs.destroy();
       assertTrue(jobs.waitFor(Release.PATIENCE), () -> Processes.read(log));
       assertEquals(0, jobs.exitValue(), () -> Processes.read(log));
-      System.out.print(Processes.read(log));
+      LoggerFactory.getLogger(ChartUpgradeTest.class).info("BullMQ: {}", Processes.read(log));
     } finally {
       jobs.destroyForcibly();
     }

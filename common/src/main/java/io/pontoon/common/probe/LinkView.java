@@ -34,6 +34,7 @@ public final class LinkView {
   }
 
   private final Map<Long, LinkReport> ofNodes = new HashMap<>();
+  private final Map<Long, LinkReport> ofRouters = new HashMap<>();
   private final Map<Integer, Routers> routers = new HashMap<>();
 
   /** The nodes at either end of a link that has a fault or is long. */
@@ -53,6 +54,7 @@ public final class LinkView {
     boolean mayMute = reports.stream().anyMatch(each -> each.isOfRouter() && !each.muted());
     for (LinkReport report : reports) {
       if (report.isOfRouter()) {
+        ofRouters.put(report.id(), report);
         addRouter(report, mayMute && report.muted());
       } else {
         ofNodes.put(report.id(), report);
@@ -101,6 +103,21 @@ public final class LinkView {
   public boolean isLost(Hello router) {
     Hello prober = router.prober();
     return lost.contains(new Reporter(prober.role(), prober.id()));
+  }
+
+  /** Whether the router reports that it cannot use a node that other nodes can use. */
+  public boolean hasBrokenLink(Hello router) {
+    Hello prober = router.prober();
+    LinkReport report = (prober.role() == Hello.Role.NODE ? ofNodes : ofRouters).get(prober.id());
+    return report != null
+        && report.links().stream()
+            .anyMatch(link -> !link.state().isUsable() && isUsedByNodes(link.node()));
+  }
+
+  private boolean isUsedByNodes(int node) {
+    return ofNodes.values().stream()
+        .flatMap(report -> report.links().stream())
+        .anyMatch(link -> link.node() == node && link.state().isUsable());
   }
 
   /** Whether some link to the node has become slower than it was. */

@@ -18,4 +18,9 @@ public interface NodeCondition {
   default boolean isRouterLost(Hello router) {
     return false;
   }
+
+  /** Whether probes show that the router cannot use some node that is running. */
+  default boolean hasBrokenLink(Hello router) {
+    return false;
+  }
 }

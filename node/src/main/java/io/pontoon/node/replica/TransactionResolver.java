@@ -36,8 +36,9 @@ public final class TransactionResolver {
   private static final long SLOW_MILLIS = 10_000;
 
   /**
-   * The time for a connected router whose probes are late, if ending its transaction has a cost. It
-   * is shorter than the default deadline of other clients.
+   * The time for a connected router whose probes are late, if ending its transaction has a cost,
+   * and for one with a broken link to another node. It is shorter than the default deadline of
+   * other clients.
    */
   private static final long CONNECTED_MILLIS = 4_000;
 
@@ -107,6 +108,7 @@ public final class TransactionResolver {
       long age = now - part.stamp();
       if (age > SLOW_MILLIS
           || transactions.isLeftToGroups(part)
+          || age > CONNECTED_MILLIS && mayBeStuck(part, now)
           || age > GONE_MILLIS && !isHeard(part.id().loop(), now) && !mayGoOn(part)) {
         resolve(part, map);
         giveUpWaiting(transactions, now);
@@ -120,6 +122,15 @@ public final class TransactionResolver {
    */
   private boolean isHeard(long loop, long now) {
     return machine().isHeard(loop, now, host.condition()::isRouterLost);
+  }
+
+  /**
+   * A router that this group hears well may be unable to reach the leader of another group. It can
+   * then neither finish its transaction nor learn that it may abort it.
+   */
+  private boolean mayBeStuck(Part part, long now) {
+    return part.groups().size() > 1
+        && !machine().isHeard(part.id().loop(), now, host.condition()::hasBrokenLink);
   }
 
   /** Parts of routers that are gone would get the keys one after the other, each for a while. */

@@ -45,6 +45,18 @@ final class LostRouterTest extends Scenario {
   }
 
   @Test
+  void aRouterThatCannotReachAnotherGroupLocksItsKeysForLessThanADeadline() {
+    beginTransaction(60 * SECOND);
+    separate(router(1), leader(2));
+    long began = world.time();
+
+    check("SET " + first + " later GET", "$old");
+
+    long waited = world.time() - began;
+    assertTrue(waited > 3 * SECOND && waited < 4_500 * MILLI, "waited " + waited / MILLI + " ms");
+  }
+
+  @Test
   void aRouterThatStillProbesKeepsItsKeys() {
     Supplier<String> reply = beginTransaction(SECOND);
 

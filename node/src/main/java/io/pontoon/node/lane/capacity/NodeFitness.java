@@ -115,6 +115,11 @@ public final class NodeFitness implements NodeCondition {
     return links.get().isLost(router);
   }
 
+  @Override
+  public boolean hasBrokenLink(Hello router) {
+    return links.get().hasBrokenLink(router);
+  }
+
   /** Adds to a node's fitness how well the routers and a group's replicas can use that node. */
   public Fitness inGroup(Fitness fitness, int node, GroupInfo group) {
     LinkView view = links.get();

@@ -422,6 +422,10 @@ public final class SearchCall {
   }
 
   private void readCatalog() {
+    readCatalog(this::runHandler);
+  }
+
+  private void readCatalog(Runnable then) {
     CatalogRead.run(
         context.catalog.expectedBy(port.transaction()),
         this::execute,
@@ -431,7 +435,7 @@ public final class SearchCall {
           if (!isInTransaction()) {
             context.catalog.adopt(catalog);
           }
-          runHandler();
+          then.run();
         },
         () -> {
           if (isInTransaction()) {
@@ -528,8 +532,18 @@ public final class SearchCall {
     began = context.loop.now();
   }
 
+  /**
+   * Another client has changed the catalog, so the query begins again. That happens at most once,
+   * and does not count against the router's deadline.
+   */
   void onStale() {
-    readCatalog();
+    readCatalog(() -> {
+      if (!hasTimeout()) {
+        restartDeadline();
+        lateGroup = 0;
+      }
+      runHandler();
+    });
   }
 
   void onOutdated(int group) {

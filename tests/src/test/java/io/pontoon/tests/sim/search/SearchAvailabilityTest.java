@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimNode;
@@ -128,6 +129,27 @@ final class SearchAvailabilityTest extends SearchScenario {
     }
     judge();
     checkCount(6 * 24);
+  }
+
+  @Test
+  void aQueryThatBeginsAgainWithANewCatalogGetsANewDeadline() {
+    routerSettings = config -> config.with(RouterConfig.DEADLINE, 2_000);
+    start(7, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    check(CREATE, "+OK");
+    ask(router(1), COUNT, "[:0]");
+    judge();
+    ask(router(2), "FT.CREATE other PREFIX 1 other: SCHEMA n NUMERIC", "+OK");
+    judge();
+
+    delay(leader(1), router(1), 1_300 * MILLI);
+    delay(leader(2), router(1), 1_300 * MILLI);
+    ask(router(1), COUNT, "[:1]");
+    pass(1_200 * MILLI);
+    // The second attempt waits for this transaction until the first deadline has passed.
+    delay(router(2), leader(2), 1_300 * MILLI);
+    String writes = "MULTI; HSET d:{%s} n 1; HSET plain{%s} n 2; EXEC".formatted(key(1), key(2));
+    ask(router(2), writes, "[:1, :1]");
+    judge();
   }
 
   @Test

@@ -16,9 +16,9 @@ sections=(applications three-zones single-commands search continuous-backup the-
 measure_section() {
   case "$1" in
     applications)
-      measure ops/bench/apps.sh --replicated --beside 6 ${before:+--before "$before"} --rounds 5 --seconds 3 --warm-up 150 \
-        --split --rolling-restart rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set-16 get-16
-      measure ops/bench/apps.sh --rounds 5 --warm-up 150 bullmq
+      measure ops/bench/apps.sh --replicated --beside 6 ${before:+--before "$before"} --rounds 5 --seconds 2 --warm-up 150 \
+        rate-limiter bullmq bull bee-queue multi-brpop redlock mixed set-16 get-16
+      measure ops/bench/apps.sh --rounds 3 --warm-up 150 --split --rolling-restart bullmq rate-limiter
       ;;
     three-zones)
       measure ops/bench/run zones --redis "$(redis)/bin/redis-server" --from other,leader --chart ops/docs/zones.svg

@@ -77,6 +77,7 @@ public final class ClusterClock {
   private Peer[] peers = new Peer[8];
   private double[] sorted = new double[8];
   private boolean settled;
+  private boolean isCompared;
   private long logged = Long.MIN_VALUE;
   private Time time;
 
@@ -87,6 +88,11 @@ public final class ClusterClock {
 
   public Time time() {
     return time;
+  }
+
+  /** Whether the time rests on more than this machine's wall clock, or there is no other node. */
+  public boolean isCompared() {
+    return isCompared;
   }
 
   /** What to tell other nodes. */
@@ -151,7 +157,9 @@ public final class ClusterClock {
     double shown = time.exact(now);
     double wall = wallMillis(now, wallMillis);
     double most = settled ? agreed(now, shown, others) : first(now, wall);
-    settled |= (measuredPeers(now, wallMillis) + 1) * 2 > others + 1;
+    int measured = measuredPeers(now, wallMillis);
+    settled |= (measured + 1) * 2 > others + 1;
+    isCompared |= settled || measured > 0;
     double off = most - shown;
     boolean set = Math.abs(off) > FAR || !settled;
     double from = set ? most : shown;

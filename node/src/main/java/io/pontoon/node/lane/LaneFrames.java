@@ -137,6 +137,10 @@ public final class LaneFrames {
   }
 
   private void deliver(Replica replica, Message message) {
+    if ((message instanceof Message.PreVoteReply || message instanceof Message.TimeoutNow)
+        && !lane.parts().heartbeat().electionGate().admits(lane.now())) {
+      return; // Raft treats the message as lost, and tries again.
+    }
     replica.onMessage(message);
     if (replica.conflictIndex() > 0) {
       quarantine.conflict(

@@ -15,6 +15,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.heartbeat.ChecksumComparison;
 import io.pontoon.node.heartbeat.ClockGuard;
 import io.pontoon.node.heartbeat.ClusterClock;
+import io.pontoon.node.heartbeat.ElectionGate;
 import io.pontoon.node.heartbeat.FailureDetector;
 import io.pontoon.node.heartbeat.GroupChecksum;
 import io.pontoon.node.heartbeat.Heartbeat;
@@ -117,6 +118,7 @@ public final class NodeHeartbeat {
   private final HeartbeatLeases leases;
   private final ClusterClock time;
   private volatile ClusterClock.Time shown;
+  private final ElectionGate electionGate = new ElectionGate();
 
   /** Whether this machine's wall clock was far off when that was last logged. */
   private boolean wallIsFar;
@@ -227,6 +229,10 @@ public final class NodeHeartbeat {
   /** The cluster's time, as of the last {@link #tick}. */
   ClusterClock.Time time() {
     return shown;
+  }
+
+  ElectionGate electionGate() {
+    return electionGate;
   }
 
   /** The map has changed, and with it perhaps the nodes that this one shares groups with. */
@@ -373,6 +379,9 @@ public final class NodeHeartbeat {
     time.onLogged(logged.get());
     double set = time.adjust(now, wall, peers.size());
     shown = time.time();
+    if (time.isCompared()) {
+      electionGate.open();
+    }
     if (Math.abs(set) > FAR) {
       log.warn("the expiry clock was adjusted by {} ms to match the majority of nodes", set);
     }

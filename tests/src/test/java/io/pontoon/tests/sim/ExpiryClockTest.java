@@ -1,11 +1,12 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.NodeConfig;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After a full outage, only the logs show which of two wall clocks is wrong. */
+/** One wrong wall clock does not change when keys expire, also after an outage. */
 @Tag("integration")
 final class ExpiryClockTest extends Scenario {
   /**
@@ -32,5 +33,31 @@ final class ExpiryClockTest extends Scenario {
     pass(15 * SECOND);
 
     check("EXISTS k", ":0");
+  }
+
+  /** The peer's first lane stalls, so its votes arrive from the other lane, but no heartbeats. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aNodeDoesNotLeadBeforeItHasComparedItsClock(long seed) {
+    start(seed, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 3).with(NodeConfig.LANES, 2));
+    SimNode wrong = leader(1);
+    List<SimNode> others = world.nodes().stream().filter(node -> node != wrong).toList();
+    SimNode peer = others.getFirst();
+    String key = key(1);
+    check("SET " + key + " v EX 600", "+OK");
+    // The peer misses a write, so only the node with the wrong clock can win the election.
+    peer.downFor(3 * SECOND);
+    peer.die(SimProcess.End.KILLED);
+    check("APPEND " + key + " w", ":2");
+    others.getLast().downFor(30 * SECOND);
+    others.getLast().die(SimProcess.End.KILLED);
+    wrong.downFor(6 * SECOND);
+    wrong.die(SimProcess.End.KILLED);
+    wrong.wallOffset(3_600 * SECOND);
+    pass(5 * SECOND);
+    peer.loops().getFirst().stallAtClockRead(1, 4 * SECOND);
+    pass(8 * SECOND);
+
+    check("GET " + key, "$vw");
   }
 }

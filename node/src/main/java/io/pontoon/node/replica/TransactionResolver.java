@@ -129,18 +129,21 @@ public final class TransactionResolver {
    * then neither finish its transaction nor learn that it may abort it.
    */
   private boolean mayBeStuck(Part part, long now) {
-    return part.groups().size() > 1
-        && !machine().isHeard(part.id().loop(), now, host.condition()::hasBrokenLink);
+    return part.groups().size() > 1 && hasBrokenLink(part.id().loop(), now);
   }
 
-  /** Parts of routers that are gone would get the keys one after the other, each for a while. */
+  private boolean hasBrokenLink(long loop, long now) {
+    return !machine().isHeard(loop, now, host.condition()::hasBrokenLink);
+  }
+
+  /** Parts of routers that are gone or cut off would get the keys in turn, each for a while. */
   private void giveUpWaiting(Transactions transactions, long now) {
     if (replica.now() - gaveUpAt < AGAIN_NANOS) {
       return;
     }
     gaveUpAt = replica.now();
     for (Id id : List.copyOf(transactions.waiting())) {
-      if (!isHeard(id.loop(), now)) {
+      if (!isHeard(id.loop(), now) || hasBrokenLink(id.loop(), now)) {
         propose(id, TransactionEnd.NEVER);
       }
     }

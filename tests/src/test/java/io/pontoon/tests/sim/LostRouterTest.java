@@ -57,6 +57,16 @@ final class LostRouterTest extends Scenario {
   }
 
   @Test
+  void theWaitingTransactionsOfSuchARouterDoNotGetTheKeysInTurn() {
+    beginTransaction(60 * SECOND);
+    ask(router(1), "SWAPDB 5 6", null);
+    pass(SECOND / 10);
+    separate(router(1), leader(2));
+
+    check("SET " + first + " later GET", "$old");
+  }
+
+  @Test
   void aRouterThatStillProbesKeepsItsKeys() {
     Supplier<String> reply = beginTransaction(SECOND);
 

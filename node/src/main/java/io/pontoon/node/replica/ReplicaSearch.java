@@ -103,6 +103,9 @@ public final class ReplicaSearch {
     byte[] command = Arrays.copyOfRange(commands.bytes(), commands.from(), commands.to());
     Args args = new Args();
     CommandCodec.readArgs(command, 0, command.length, args);
+    if (args.count() == 0) {
+      return false; // This is a query's fence, which a router resends as a read if a disk is full.
+    }
     Step step;
     try {
       step =

@@ -77,7 +77,10 @@ final class Fence {
 
     @Override
     public void onError(Failure cause) {
-      failure = cause.isIndeterminate() ? Failure.silent(group) : cause;
+      // Reads go on while a disk is full, so the query then uses the time of the last log entry.
+      if (cause.kind() != Failure.Kind.MISCONF) {
+        failure = cause.isIndeterminate() ? Failure.silent(group) : cause;
+      }
       answered.run();
     }
 

@@ -9,7 +9,9 @@ import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimNode;
 import io.pontoon.tests.sim.SimProcess;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -150,6 +152,35 @@ final class SearchAvailabilityTest extends SearchScenario {
     String writes = "MULTI; HSET d:{%s} n 1; HSET plain{%s} n 2; EXEC".formatted(key(1), key(2));
     ask(router(2), writes, "[:1, :1]");
     judge();
+  }
+
+  /** A query that meets an expired document sends a fence, which may share a refused batch. */
+  @Test
+  void queriesAnswerWhileDocumentsExpireOnFullDisks() {
+    start(8, 1, config -> config.with(NodeConfig.WAL_SEGMENT_BYTES, 256L << 10));
+    check(CREATE, "+OK");
+    write(0, 100);
+    call(
+        IntStream.range(0, 100)
+            .mapToObj(n -> "PEXPIRE d:%d %d".formatted(n, 5_000 + 7 * n))
+            .collect(Collectors.joining("; ")));
+    world.nodes().forEach(node -> node.disk().limit(node.disk().used()));
+    pass(4 * SECOND);
+    checkStart("SET other 1", "-MISCONF");
+    List<Supplier<String>> counts = new ArrayList<>();
+    pass(SECOND);
+    // A slow router finds several commands at once, and puts them into one batch.
+    slow(router(2), 100);
+    for (int i = 0; i < 400; i++) {
+      counts.add(ask(router(2), COUNT, null));
+      for (int write = 0; write < 4; write++) {
+        ask(router(2), "SET other 1", null);
+        pass(MILLI / 2);
+      }
+    }
+    await("all replies", () -> counts.stream().allMatch(count -> count.get() != null));
+    counts.forEach(count -> assertTrue(count.get().startsWith("[:"), count));
+    checkCount(0);
   }
 
   @Test

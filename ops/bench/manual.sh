@@ -30,17 +30,25 @@ measure_section() {
       measure ops/bench/search.sh --rows vectors --groups 1 --construction 100 --rounds 5 --seconds 1.5
       measure ops/bench/search.sh --rows tags --groups 1 --rounds 5 --seconds 1 --warm-up 8
       ;;
-    continuous-backup) measure ops/bench/size.sh archive-lag archive-restore ;;
+    continuous-backup)
+      measure ops/bench/size.sh archive-lag
+      measure ops/bench/size.sh --scale 0.2 archive-restore
+      ;;
     the-mirror)
       measure ops/bench/run mirror --rows lag,memory --rate 5 --redis "$(redis)"
       measure ops/bench/standby.py failover
       ;;
-    tiering) measure ops/bench/run tiering --rows load,restart,hot,drain,gain ;;
-    expensive-commands) measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" ;;
+    tiering)
+      measure ops/bench/run tiering --rows load,restart,hot,drain
+      measure ops/bench/run tiering --rows gain --rounds 1
+      ;;
+    expensive-commands)
+      measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" --only '^(MSET[^;=]*$|SORT|EVAL|ZUNIONSTORE|BF.RESERVE.*1[.]8$)'
+      ;;
     production-size) measure ops/bench/size.sh catch-up restart-large restart-small ;;
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
-    network-faults) measure ops/bench/run network --rows zone,link,slow ;;
+    network-faults) measure ops/bench/run network --rows zone,cut,slow ;;
   esac
 }
 

@@ -31,7 +31,7 @@ measure_section() {
       measure ops/bench/search.sh --rows tags --groups 1 --rounds 5 --seconds 1 --warm-up 8
       ;;
     continuous-backup)
-      measure ops/bench/size.sh archive-lag
+      measure ops/bench/size.sh --scale 0.5 archive-lag
       measure ops/bench/size.sh --scale 0.2 archive-restore
       ;;
     the-mirror)
@@ -48,7 +48,7 @@ measure_section() {
     production-size) measure ops/bench/size.sh catch-up restart-large restart-small ;;
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
-    network-faults) measure ops/bench/run network --rows zone,cut,slow ;;
+    network-faults) measure ops/bench/run network --rows zone,cut --seconds 10 ;;
   esac
 }
 

@@ -43,7 +43,8 @@ measure_section() {
       measure ops/bench/run tiering --rows gain --rounds 1
       ;;
     expensive-commands)
-      measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" --only '^(MSET[^;=]*$|SORT|EVAL|ZUNIONSTORE|BF.RESERVE.*1[.]8$)'
+      measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" \
+        --only '^(MSET <<[^;=]*$|SORT @list LIMIT|EVAL.*"sort"|ZUNIONSTORE|BF.RESERVE.*1[.]8$)'
       ;;
     production-size) measure ops/bench/size.sh catch-up restart-large restart-small ;;
     memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;

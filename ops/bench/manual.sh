@@ -11,7 +11,7 @@ unset CDPATH
 
 # These are the anchors of the page's headings.
 sections=(applications three-zones single-commands search continuous-backup the-mirror tiering
-  expensive-commands production-size memory-after-deletions failover network-faults)
+  expensive-commands production-size failover network-faults)
 
 measure_section() {
   case "$1" in
@@ -40,14 +40,15 @@ measure_section() {
       ;;
     tiering)
       measure ops/bench/run tiering --rows load,restart,hot,drain
-      measure ops/bench/run tiering --rows gain --rounds 1
+      for shape in BullMQ sessions 'strings of 1'; do
+        measure ops/bench/run tiering --rows gain --rounds 1 --shape "$shape"
+      done
       ;;
     expensive-commands)
       measure ops/bench/run lane-waits --redis "$(redis)/bin/redis-server" \
         --only '^(MSET <<[^;=]*$|SORT @list LIMIT|EVAL.*"sort"|ZUNIONSTORE|BF.RESERVE.*1[.]8$)'
       ;;
     production-size) measure ops/bench/size.sh catch-up restart-large restart-small ;;
-    memory-after-deletions) measure ops/bench/run fragmentation --rest 20 ;;
     failover) measure ops/bench/run failover --kills 11 ;;
     network-faults) measure ops/bench/run network --rows zone,cut --seconds 10 ;;
   esac

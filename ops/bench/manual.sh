@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the figures of ops/docs/performance.md, section by section:
+# Measures the figures of ops/docs/performance.md, section by section, in about 87 minutes on two EPYC cores:
 #   ops/bench/manual.sh [OPTION]… [SECTION]…     all sections unless some are named
 #     --list              print the sections
 #     --before DIR        also compare the applications with the built checkout in DIR

@@ -31,8 +31,8 @@ measure_section() {
       measure ops/bench/search.sh --rows tags --groups 1 --rounds 5 --seconds 1 --warm-up 8
       ;;
     continuous-backup)
-      measure ops/bench/size.sh --scale 0.5 archive-lag
-      measure ops/bench/size.sh --scale 0.2 archive-restore
+      measure ops/bench/size.sh archive-lag --scale 0.5
+      measure ops/bench/size.sh archive-restore --scale 0.2
       ;;
     the-mirror)
       measure ops/bench/run mirror --rows lag,memory --rate 5 --redis "$(redis)"

@@ -533,8 +533,8 @@ public final class SearchCall {
   }
 
   /**
-   * Another client has changed the catalog, so the query begins again. That happens at most once,
-   * and does not count against the router's deadline.
+   * Another client has changed the catalog, so the query begins again. The lost time does not count
+   * against the router's deadline.
    */
   void onStale() {
     readCatalog(() -> {

@@ -2,6 +2,8 @@ package io.pontoon.node.heartbeat;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node that has just started from leading until it has compared its clock with a peer's.
@@ -11,6 +13,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ElectionGate {
+  private static final Logger log = LoggerFactory.getLogger(ElectionGate.class);
+
   /** Heartbeats that stay away must not leave a group without a leader. */
   private static final long CLOSED_NANOS_MAX = 30_000_000_000L;
 
@@ -19,7 +23,7 @@ public final class ElectionGate {
   private final AtomicLong firstAskedAt = new AtomicLong(NEVER);
   private volatile boolean isOpen;
 
-  /** The node's clock has been compared with a peer's. */
+  /** Lets the node lead from now on. */
   public void open() {
     isOpen = true;
   }
@@ -30,6 +34,12 @@ public final class ElectionGate {
       return true;
     }
     firstAskedAt.compareAndSet(NEVER, now);
-    return now - firstAskedAt.get() >= CLOSED_NANOS_MAX;
+    if (now - firstAskedAt.get() >= CLOSED_NANOS_MAX) {
+      log.warn(
+          "no heartbeat has arrived, so this node may lead without having compared its clock; keys"
+              + " expire early if that is ahead: check its links and its time synchronisation");
+      open();
+    }
+    return isOpen;
   }
 }

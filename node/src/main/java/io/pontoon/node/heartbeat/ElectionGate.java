@@ -8,19 +8,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a node that has just started from leading until it has compared its clock with a peer's.
  * Raft's messages can arrive before the first heartbeat. A leader would then write its own wall
- * clock into the log, and a clock that is ahead would expire keys early on every replica.
- * Thread-safe.
+ * clock into the log, and a clock that is ahead would expire keys early on every replica. The wait
+ * has no limit, because a group without a leader recovers and an expired key does not. Thread-safe.
  */
 @NullMarked
 public final class ElectionGate {
   private static final Logger log = LoggerFactory.getLogger(ElectionGate.class);
 
-  /** Heartbeats that stay away must not leave a group without a leader. */
-  private static final long CLOSED_NANOS_MAX = 30_000_000_000L;
+  private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
   private static final long NEVER = Long.MIN_VALUE;
 
-  private final AtomicLong firstAskedAt = new AtomicLong(NEVER);
+  /** When the gate first refused a message, or last logged a warning. */
+  private final AtomicLong quietSince = new AtomicLong(NEVER);
+
   private volatile boolean isOpen;
 
   /** Lets the node lead from now on. */
@@ -33,13 +34,13 @@ public final class ElectionGate {
     if (isOpen) {
       return true;
     }
-    firstAskedAt.compareAndSet(NEVER, now);
-    if (now - firstAskedAt.get() >= CLOSED_NANOS_MAX) {
+    quietSince.compareAndSet(NEVER, now);
+    long since = quietSince.get();
+    if (now - since >= WARNING_INTERVAL_NANOS && quietSince.compareAndSet(since, now)) {
       log.warn(
-          "no heartbeat has arrived, so this node may lead without having compared its clock; keys"
-              + " expire early if that is ahead: check its links and its time synchronisation");
-      open();
+          "this node gets votes but no heartbeats, so it cannot compare its clock and does not"
+              + " lead: check the links to its peers, and their disks");
     }
-    return isOpen;
+    return false;
   }
 }

@@ -18,9 +18,9 @@ final class ElectionGateTest {
   }
 
   @Test
-  void withoutHeartbeatsTheWaitCountsFromTheFirstElectionAndEnds() {
+  void staysClosedWithoutHeartbeats() {
     assertFalse(gate.admits(3_600 * SECOND));
-    assertFalse(gate.admits(3_629 * SECOND));
-    assertTrue(gate.admits(3_630 * SECOND));
+    assertFalse(gate.admits(3_630 * SECOND));
+    assertFalse(gate.admits(86_400 * SECOND));
   }
 }

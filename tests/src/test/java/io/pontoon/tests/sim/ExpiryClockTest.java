@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeConfig;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One wrong wall clock does not change when keys expire, also after an outage. */
@@ -37,8 +38,8 @@ final class ExpiryClockTest extends Scenario {
 
   /** The peer's first lane stalls, so its votes arrive from the other lane, but no heartbeats. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void aNodeDoesNotLeadBeforeItHasComparedItsClock(long seed) {
+  @CsvSource({"1, 4", "2, 4", "3, 4", "1, 45"})
+  void aNodeDoesNotLeadBeforeItHasComparedItsClock(long seed, int stalledSeconds) {
     start(seed, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 3).with(NodeConfig.LANES, 2));
     SimNode wrong = leader(1);
     List<SimNode> others = world.nodes().stream().filter(node -> node != wrong).toList();
@@ -49,14 +50,14 @@ final class ExpiryClockTest extends Scenario {
     peer.downFor(3 * SECOND);
     peer.die(SimProcess.End.KILLED);
     check("APPEND " + key + " w", ":2");
-    others.getLast().downFor(30 * SECOND);
+    others.getLast().downFor((stalledSeconds + 26) * SECOND);
     others.getLast().die(SimProcess.End.KILLED);
     wrong.downFor(6 * SECOND);
     wrong.die(SimProcess.End.KILLED);
     wrong.wallOffset(3_600 * SECOND);
     pass(5 * SECOND);
-    peer.loops().getFirst().stallAtClockRead(1, 4 * SECOND);
-    pass(8 * SECOND);
+    peer.loops().getFirst().stallAtClockRead(1, stalledSeconds * SECOND);
+    pass((stalledSeconds + 4) * SECOND);
 
     check("GET " + key, "$vw");
   }

@@ -89,6 +89,17 @@ final class LinkHistory {
     return sampled < SAMPLES ? 0 : Math.max(1_000, Arrays.stream(samples).min().orElseThrow());
   }
 
+  /** Whether the latest round trip was slow, but not yet all of the recent ones. */
+  boolean isSlowing() {
+    return sampled >= SAMPLES
+        && isSlow(samples[(int) ((sampled - 1) % SAMPLES)])
+        && !isSlow(roundTrip());
+  }
+
+  private boolean isSlow(long roundTrip) {
+    return (roundTrip - SLOW_NANOS) / 2 > Math.min(usual, usualBefore);
+  }
+
   /** {@code lag} is the sum of the {@link LoopLag}s at both ends. */
   LinkReport.Link link(int node, long lag, long now) {
     isUnstable &= now - unstableUntil < 0;
@@ -96,8 +107,7 @@ final class LinkHistory {
     State state = fault;
     if (isUsable() && isUnstable) {
       state = State.UNSTABLE;
-    } else if (isUsable()
-        && (roundTrip - 2 * lag - SLOW_NANOS) / 2 > Math.min(usual, usualBefore)) {
+    } else if (isUsable() && isSlow(roundTrip - 2 * lag)) {
       state = State.SLOW;
     }
     return new LinkReport.Link(node, state, Math.clamp(roundTrip / 1_000, 0, Integer.MAX_VALUE));

@@ -130,7 +130,10 @@ final class ProbedLink implements PeerHandler {
   void tick(long now, int links) {
     long interval = interval(links);
     largeInterval = Math.max(LARGE_INTERVAL_NANOS, links * LARGE_INTERVAL_NANOS_PER_LINK);
-    if (!isWaiting && now - sentAt >= (isSuspected ? INTERVAL_NANOS : interval)) {
+    // A slowing link is probed at every tick, because writes queue up until its leader has moved.
+    boolean isDue =
+        history.isSlowing() || now - sentAt >= (isSuspected ? INTERVAL_NANOS : interval);
+    if (!isWaiting && isDue) {
       waitingSince = now;
       send(false, now);
     } else if (isWaiting && now - waitingSince >= TIMEOUT_NANOS + 3 * history.roundTrip()) {

@@ -1,6 +1,8 @@
 package io.pontoon.common.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.protocol.LinkReport.State;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,18 @@ final class LinkHistoryTest {
     assertEquals(State.GOOD, history.link(1, 40 * MILLI, now).state());
     answer(1, 1);
     assertEquals(State.GOOD, state());
+  }
+
+  @Test
+  void aLinkIsSlowingFromItsFirstLongRoundTripUntilItsStateIsDecided() {
+    answer(10, 1);
+    assertFalse(history.isSlowing());
+    answer(1, 100);
+    assertTrue(history.isSlowing());
+    answer(1, 1);
+    assertFalse(history.isSlowing());
+    answer(LinkHistory.SAMPLES, 100);
+    assertFalse(history.isSlowing());
   }
 
   @Test

@@ -156,8 +156,10 @@ public final class ClusterClock {
   public double adjust(long now, long wallMillis, int others) {
     double shown = time.exact(now);
     double wall = wallMillis(now, wallMillis);
-    double most = settled ? agreed(now, shown, others) : first(now, wall);
     int measured = measuredPeers(now, wallMillis);
+    // A node that has compared its clock may lead, so it must not return to its own wall clock.
+    double guess = isCompared && measured == 0 ? shown : wall;
+    double most = settled ? agreed(now, shown, others) : first(now, guess);
     settled |= (measured + 1) * 2 > others + 1;
     isCompared |= settled || measured > 0;
     double off = most - shown;

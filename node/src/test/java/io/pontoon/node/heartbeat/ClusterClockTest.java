@@ -70,6 +70,19 @@ final class ClusterClockTest {
     }
   }
 
+  @Test
+  void aNodeThatLosesItsOnlyPeerOfSeveralDoesNotReturnToItsOwnWallClock() {
+    ClusterClock clock = new ClusterClock(0, BEGAN + HOUR);
+    clock.onHeartbeat(1, BEGAN, ClusterClock.UNSETTLED, 0, 2 * MILLI);
+    clock.adjust(0, BEGAN + HOUR, 3);
+    assertTrue(clock.isCompared());
+
+    clock.forget(1);
+    clock.adjust(SECOND, BEGAN + HOUR + 1_000, 3);
+
+    assertEquals(BEGAN + 1_000, clock.time().millis(SECOND), 10);
+  }
+
   private void startAll() {
     for (Node node : nodes) {
       node.start();

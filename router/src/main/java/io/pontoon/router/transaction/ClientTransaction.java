@@ -168,11 +168,12 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
    */
   boolean mayTakeLong() {
     for (Part part : firstParts.parts()) {
-      if (context.isLeaderless(part.group)) {
+      if (context.lacksUsableLeader(part.group)) {
         return true;
       }
     }
-    return firstParts.needsAllKeys() || numbered != null && context.isLeaderless(groupOfSession());
+    return firstParts.needsAllKeys()
+        || numbered != null && context.lacksUsableLeader(groupOfSession());
   }
 
   private int groupOfSession() {

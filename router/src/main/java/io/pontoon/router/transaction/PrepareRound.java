@@ -301,14 +301,14 @@ public final class PrepareRound {
       case PARALLEL, NO_WAIT -> waves.add(groups);
     }
     waves.removeIf(List::isEmpty);
-    if (holdsKeys() || groups.size() < 2 || groups.stream().noneMatch(context::isLeaderless)) {
+    if (holdsKeys() || groups.size() < 2 || groups.stream().noneMatch(context::lacksUsableLeader)) {
       askNextWave();
     } else {
-      awaitLeaders(groups.stream().filter(context::isLeaderless).toList());
+      awaitLeaders(groups.stream().filter(context::lacksUsableLeader).toList());
     }
   }
 
-  private void awaitLeaders(List<Integer> leaderless) {
+  private void awaitLeaders(List<Integer> doubtful) {
     Runnable answered =
         () -> {
           if (!isOver()) {
@@ -321,7 +321,7 @@ public final class PrepareRound {
             vetoed(group, veto);
           }
         };
-    new LeaderWait(endings, owner::timing, answered, failed).start(leaderless);
+    new LeaderWait(endings, owner::timing, answered, failed).start(doubtful);
   }
 
   private void askNextWave() {

@@ -83,10 +83,10 @@ public final class TransactionContext {
     }
   }
 
-  /** Whether no leader of this group is known: it may have none for long. */
-  boolean isLeaderless(int group) {
+  /** Whether no leader of this group is known, or the link to it fails. Either may last long. */
+  boolean lacksUsableLeader(int group) {
     GroupLink link = link(group);
-    return link != null && link.leader() == 0;
+    return link != null && (link.leader() == 0 || loop.clusterClient().isSuspected(link.leader()));
   }
 
   /** Adds a strong read to a group's next batch; returns false when too much waits there. */

@@ -66,6 +66,23 @@ final class LostRouterTest extends Scenario {
     check("SET " + first + " later GET", "$old");
   }
 
+  /** The leader has no replica to hand over to, and the router's connection to it stays open. */
+  @Test
+  void aRouterThatKnowsOfItsBrokenLinkLocksNoKeys() {
+    world.network().cut(router(1), leader(2));
+    world.network().cut(leader(2), router(1));
+    pass(2 * SECOND);
+
+    for (int round = 0; round < 40; round++) {
+      ask(router(1), "MSET " + first + " new " + second + " new", null);
+      pass(SECOND / 2);
+      long began = world.time();
+      check("SET " + first + " old GET", "$old");
+      long waited = world.time() - began;
+      assertTrue(waited < SECOND / 2, "waited " + waited / MILLI + " ms in round " + round);
+    }
+  }
+
   @Test
   void aRouterThatStillProbesKeepsItsKeys() {
     Supplier<String> reply = beginTransaction(SECOND);

@@ -57,6 +57,7 @@ public final class Shell {
   private final Clock clock;
   private boolean timed;
   private boolean seedStyle;
+  private String typedLevel = "";
 
   public Shell(ShellSession session, PrintStream out, boolean json, Clock clock) {
     this.session = session;
@@ -198,7 +199,7 @@ public final class Shell {
   /**
    * The wording of {@code seed-compat} for showing or setting the level; null for other replies.
    */
-  private static @Nullable String seedConsistency(List<String> command, Reply reply) {
+  private @Nullable String seedConsistency(List<String> command, Reply reply) {
     if (!Words.lower(command, 0).equals("consistency") || command.size() > 2) {
       return null;
     } else if (reply.isError()) {
@@ -206,11 +207,19 @@ public final class Shell {
           ? "Invalid consistency level. Valid: ONE, ANY, QUORUM, ALL, STRONG, SESSION"
           : null;
     } else if (command.size() == 1) {
-      return reply.type() == '$' ? "Default consistency: " + reply.text().split(":", 2)[0] : null;
+      return reply.type() == '$'
+          ? "Default consistency: " + asTyped(reply.text().split(":", 2)[0])
+          : null;
+    } else if (reply.type() != '+' || !reply.text().equals("OK")) {
+      return null;
     }
-    return reply.type() == '+' && reply.text().equals("OK")
-        ? "Default consistency set to: " + command.get(1).toUpperCase(Locale.ROOT)
-        : null;
+    typedLevel = command.get(1).toUpperCase(Locale.ROOT);
+    return "Default consistency set to: " + typedLevel;
+  }
+
+  /** The server reports {@code ONE} as {@code ANY}, because they are the same level. */
+  private String asTyped(String level) {
+    return level.equals("ANY") && typedLevel.equals("ONE") ? typedLevel : level;
   }
 
   private boolean isJsonReport(List<String> words) {

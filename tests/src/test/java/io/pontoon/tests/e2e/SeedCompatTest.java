@@ -78,7 +78,8 @@ final class SeedCompatTest {
         Processes.run(
             Await.PATIENCE,
             Map.of("PONTOON_NO_BUILD", "1"),
-            "SET 'a b' c\nREBALANCE\nLEADER\nCONSISTENCY quorum\nCONSISTENCY\nCONSISTENCY most\nQUIT\n"
+            ("SET 'a b' c\nREBALANCE\nLEADER\nCONSISTENCY quorum\nCONSISTENCY\n"
+                    + "CONSISTENCY one\nCONSISTENCY\nCONSISTENCY most\nQUIT\n")
                 .getBytes(UTF_8),
             List.of(Places.launcher().toString(), "cli", "127.0.0.1", port));
     assertEquals(
@@ -91,6 +92,8 @@ final class SeedCompatTest {
         minidb:PORT> Current leader: node1
         minidb:PORT> Default consistency set to: QUORUM
         minidb:PORT> Default consistency: QUORUM
+        minidb:PORT> Default consistency set to: ONE
+        minidb:PORT> Default consistency: ONE
         minidb:PORT> Invalid consistency level. Valid: ONE, ANY, QUORUM, ALL, STRONG, SESSION
         minidb:PORT> Goodbye!
         """

@@ -429,7 +429,12 @@ public final class ClusterClient implements NodeSender {
 
   @Override
   public boolean isSuspected(int node) {
-    return finder.isSuspected(node) || (probed != null && !probed.state(node).isUsable());
+    return finder.isSuspected(node) || failsProbes(node);
+  }
+
+  /** Whether the probes have found the link to the node unusable. */
+  public boolean failsProbes(int node) {
+    return probed != null && !probed.state(node).isUsable();
   }
 
   @Override

@@ -86,7 +86,7 @@ public final class TransactionContext {
   /** Whether no leader of this group is known, or the link to it fails. Either may last long. */
   boolean lacksUsableLeader(int group) {
     GroupLink link = link(group);
-    return link != null && (link.leader() == 0 || loop.clusterClient().isSuspected(link.leader()));
+    return link != null && (link.leader() == 0 || loop.clusterClient().failsProbes(link.leader()));
   }
 
   /** Adds a strong read to a group's next batch; returns false when too much waits there. */

@@ -204,6 +204,9 @@ public final class LaneFrames {
     lane.readClock();
     Replica replica = serving(body.readInt());
     BackupRequest request = Frame.message(BackupRequest.class, body);
+    if (replica != null) {
+      lane.prepare(replica);
+    }
     snapshots.backups().onRequest(replica, request, router.channel(), lane.now());
     lane.wake();
   }

@@ -67,6 +67,10 @@ public final class Replica {
   private SoftState softState;
   private long now;
   private long wallMillis;
+
+  /** Whether {@link #time} was called. Until then the two fields above hold no readings. */
+  private boolean hasTime;
+
   private final LogTime time = new LogTime();
   private long appliedIndex;
   private long appliedTerm;
@@ -271,8 +275,7 @@ public final class Replica {
 
   /** The state's memory without what only a snapshot or a slot migration needs. */
   public long settledBytes() {
-    return Math.max(
-        0, machine.usedBytes() - machine.transientBytes(now == 0 ? machine.stamp() : stampNow()));
+    return Math.max(0, machine.usedBytes() - machine.transientBytes(stampNow()));
   }
 
   /**
@@ -282,6 +285,7 @@ public final class Replica {
   public void time(long nowNanos, long wallMillis) {
     this.now = nowNanos;
     this.wallMillis = wallMillis;
+    hasTime = true;
     machine.begin(nowNanos);
   }
 
@@ -591,7 +595,8 @@ public final class Replica {
    * The log's time now: the timestamp of the next entry, never earlier than that of an applied one.
    */
   long stampNow() {
-    return time.millis(now, wallMillis, machine.stamp(), leads());
+    // Without a reading, the log's time would count from the monotonic clock's origin.
+    return hasTime ? time.millis(now, wallMillis, machine.stamp(), leads()) : machine.stamp();
   }
 
   /**
@@ -600,7 +605,7 @@ public final class Replica {
    */
   long unixAhead() {
     long ahead = wallMillis + host.wallAhead() - stampNow();
-    return Math.abs(ahead) < UNIX_DIFFERS ? 0 : ahead;
+    return !hasTime || Math.abs(ahead) < UNIX_DIFFERS ? 0 : ahead;
   }
 
   /** Handles a {@link Ready}, in the order that it prescribes. */

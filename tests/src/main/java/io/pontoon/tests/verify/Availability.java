@@ -21,6 +21,9 @@ final class Availability {
   /** Stands for all groups together: nobody was answered at all. */
   static final int ALL = -1;
 
+  /** The event after the clients' last reply. Nobody waits from then until the final reads. */
+  static final String CLIENTS_STOPPED = "clients-stopped";
+
   private static final int STEPS_OF_A_DOUBLING = 32;
   private static final String AND = " + ";
 
@@ -90,6 +93,11 @@ final class Availability {
           deeds.get(i).to = event.time();
         }
       }
+      case CLIENTS_STOPPED ->
+          groups.forEach((number, group) -> {
+            waited(number, group, event.time());
+            group.waitingSince = -1;
+          });
       default -> {} // told for readers
     }
   }

@@ -104,6 +104,7 @@ final class Proof {
           .run(steps, plan.seconds());
       long took = world.awaitAnswers(oneKeyOfEach(plan), ANSWERS_WITHIN_SECONDS);
       clients.stop();
+      writer.nemesis(Availability.CLIENTS_STOPPED, null);
       severalKeys.stop();
       judgeReturn(took);
       if (delay != null && !delay.hasBegun()) {

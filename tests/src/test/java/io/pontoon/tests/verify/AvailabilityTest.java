@@ -54,6 +54,17 @@ class AvailabilityTest {
   }
 
   @Test
+  void theTimeBetweenTheClientsStopAndTheFinalReadsIsNoPause() {
+    at(0, 1, Type.INVOKE, "g1:a");
+    at(300, 1, Type.FAIL, "g1:a");
+    availability.add(Event.nemesis(Availability.CLIENTS_STOPPED, null, 400_000_000));
+    at(50_000, 2, Type.INVOKE, "g1:a");
+    at(50_010, 2, Type.OK, "g1:a");
+    availability.end();
+    assertEquals(List.of(window(1, 0, 400, "")), availability.windows());
+  }
+
+  @Test
   void whoIsRefusedWaitsOn() {
     at(0, 1, Type.INVOKE, "g1:a");
     at(100, 1, Type.FAIL, "g1:a");

@@ -36,11 +36,16 @@ public final class TransactionResolver {
   private static final long SLOW_MILLIS = 10_000;
 
   /**
-   * The time for a connected router whose probes are late, if ending its transaction has a cost,
-   * and for one with a broken link to another node. It is shorter than the default deadline of
-   * other clients.
+   * The time for a connected router whose probes are late, if ending its transaction has a cost. It
+   * is shorter than the default deadline of other clients.
    */
   private static final long CONNECTED_MILLIS = 4_000;
+
+  /**
+   * The time for a router with a broken link to another node. The router starts transactions until
+   * its probes time out, and both times together must be shorter than the default deadline.
+   */
+  private static final long BROKEN_LINK_MILLIS = 3_000;
 
   private static final long AGAIN_NANOS = 100_000_000;
 
@@ -108,7 +113,7 @@ public final class TransactionResolver {
       long age = now - part.stamp();
       if (age > SLOW_MILLIS
           || transactions.isLeftToGroups(part)
-          || age > CONNECTED_MILLIS && mayBeStuck(part, now)
+          || age > BROKEN_LINK_MILLIS && mayBeStuck(part, now)
           || age > GONE_MILLIS && !isHeard(part.id().loop(), now) && !mayGoOn(part)) {
         resolve(part, map);
         giveUpWaiting(transactions, now);

@@ -53,7 +53,7 @@ final class LostRouterTest extends Scenario {
     check("SET " + first + " later GET", "$old");
 
     long waited = world.time() - began;
-    assertTrue(waited > 3 * SECOND && waited < 4_500 * MILLI, "waited " + waited / MILLI + " ms");
+    assertTrue(waited > 2 * SECOND && waited < 3_500 * MILLI, "waited " + waited / MILLI + " ms");
   }
 
   @Test

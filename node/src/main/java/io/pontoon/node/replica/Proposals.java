@@ -388,6 +388,11 @@ final class Proposals {
     return replica.leads() && replica.machine().lacks(settings);
   }
 
+  /** Whether the group has applied a newer {@code maxmemory-policy} than this node's map has. */
+  boolean hasOutdatedPolicy() {
+    return replica.machine().hasNewerPolicyThan(settings);
+  }
+
   /** Whether there is anything to propose. */
   boolean isDue() {
     return !isEmpty()

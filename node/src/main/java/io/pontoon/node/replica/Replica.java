@@ -427,7 +427,7 @@ public final class Replica {
     hasRun = true;
     long stamp =
         stampNow(); // also at followers: so time continues correctly when this one becomes leader
-    machine.evict(leads() ? host.evictionOf(this) : Eviction.NONE);
+    machine.evict(mayEvict() ? host.evictionOf(this) : Eviction.NONE);
     boolean due = !raft.isAsleep() || snapshots.areDue() || machine.isDue(stamp);
     due |=
         leads()
@@ -459,6 +459,14 @@ public final class Replica {
   public void shareSeed() {
     long id = slots.map() == null ? 0 : slots.map().clusterId();
     machine.shareSeed(id, !(leads() && (slots.isBusy() || rules.isBusy())));
+  }
+
+  /**
+   * A restarted node's map may still have a policy that {@code CONFIG SET} has replaced. The
+   * group's log has the new one, which a leader knows once it has applied an entry of its term.
+   */
+  private boolean mayEvict() {
+    return leads() && appliedTerm == softState.term() && !proposals.hasOutdatedPolicy();
   }
 
   /** A leader adds the housekeeping that its state needs to its next entry. */

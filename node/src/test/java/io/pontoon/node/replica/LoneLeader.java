@@ -86,6 +86,10 @@ final class LoneLeader {
     }
   }
 
+  void tick() {
+    replica.onTick();
+  }
+
   void pass(long monotonicNanos) {
     nanos += monotonicNanos;
   }

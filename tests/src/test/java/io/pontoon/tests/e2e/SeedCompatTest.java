@@ -78,8 +78,17 @@ final class SeedCompatTest {
         Processes.run(
             Await.PATIENCE,
             Map.of("PONTOON_NO_BUILD", "1"),
-            ("SET 'a b' c\nREBALANCE\nLEADER\nCONSISTENCY quorum\nCONSISTENCY\n"
-                    + "CONSISTENCY one\nCONSISTENCY\nCONSISTENCY most\nQUIT\n")
+            """
+            SET 'a b' c
+            REBALANCE
+            LEADER
+            CONSISTENCY quorum
+            CONSISTENCY
+            CONSISTENCY one
+            CONSISTENCY
+            CONSISTENCY most
+            QUIT
+            """
                 .getBytes(UTF_8),
             List.of(Places.launcher().toString(), "cli", "127.0.0.1", port));
     assertEquals(

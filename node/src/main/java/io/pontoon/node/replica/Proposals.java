@@ -390,7 +390,12 @@ final class Proposals {
 
   /** Whether the group has applied a newer {@code maxmemory-policy} than this node's map has. */
   boolean hasOutdatedPolicy() {
-    return replica.machine().hasNewerPolicyThan(settings);
+    if (!(replica.machine() instanceof KeyspaceStateMachine keyspace)) {
+      return false;
+    }
+    ClusterSettings logged = keyspace.settings().newest();
+    return logged.revision() > settings.revision()
+        && !logged.find("maxmemory-policy").equals(settings.find("maxmemory-policy"));
   }
 
   /** Whether there is anything to propose. */

@@ -560,13 +560,6 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
-  public boolean hasNewerPolicyThan(ClusterSettings ofGroups) {
-    ClusterSettings own = state.settings.newest();
-    return own.revision() > ofGroups.revision()
-        && !own.find("maxmemory-policy").equals(ofGroups.find("maxmemory-policy"));
-  }
-
-  @Override
   public boolean lacks(SizeLimits sizes) {
     return !sizes.isNone() && !sizes.equals(uploads.limits());
   }

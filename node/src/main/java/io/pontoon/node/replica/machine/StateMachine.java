@@ -192,11 +192,6 @@ public interface StateMachine {
     return false;
   }
 
-  /** Whether the state has another {@code maxmemory-policy}, from newer settings than these. */
-  default boolean hasNewerPolicyThan(ClusterSettings ofGroups) {
-    return false;
-  }
-
   /** Whether these limits differ from the state's, and a leader is to propose them. Cheap. */
   default boolean lacks(SizeLimits sizes) {
     return false;

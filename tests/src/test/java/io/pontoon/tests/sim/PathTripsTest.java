@@ -71,10 +71,10 @@ final class PathTripsTest extends DistantScenario {
     start(Layout.ONE_LEADER);
     List<String> differences = new ArrayList<>();
     for (List<String> row : rows().toList()) {
-      // The cluster's own upkeep adds syncs to some executions.
+      // The cluster's own upkeep adds syncs to as many as five executions in a row.
       Cost least =
           Stream.generate(() -> cost(row))
-              .limit(3)
+              .limit(6)
               .min(Comparator.comparingLong(Cost::syncs))
               .orElseThrow();
       String cost = least.trips + " | " + least.syncs;

@@ -31,6 +31,7 @@ public final class PopTokens {
 
     private int missing;
     private boolean isClosed;
+    private boolean hasLostPart;
 
     /** The part that may execute the pop, or has executed it; null if there is none. */
     private StoredPops.@Nullable Pop borrower;
@@ -46,11 +47,15 @@ public final class PopTokens {
      */
     boolean lend(StoredPops.Pop part) {
       boolean isFree = missing == 0 && !isClosed && borrower == null;
-      if (!isFree || !watched.stream().allMatch(BooleanSupplier::getAsBoolean)) {
+      if (!isFree || !watchesAllParts()) {
         return false;
       }
       borrower = part;
       return true;
+    }
+
+    private boolean watchesAllParts() {
+      return watched.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
     /** Called when the entry has been applied, and the part has not executed the pop. */
@@ -60,12 +65,16 @@ public final class PopTokens {
       }
     }
 
-    /** Closes the token unless it is lent. Returns whether the router may pop by itself now. */
+    /**
+     * Closes the token unless it is lent. Returns whether the router may pop by itself now. If a
+     * part was not watched, the router must first hear from its group about earlier pushes.
+     */
     boolean giveUp() {
+      hasLostPart |= !watchesAllParts();
       if (borrower == null) {
         close();
       }
-      return borrower == null;
+      return borrower == null && !hasLostPart;
     }
 
     /** Prevents all further loans. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A group that pops for a client blocked on several groups takes exactly the element that the
@@ -244,9 +245,12 @@ final class EarlyPopTest extends DistantScenario {
     checkLeft(1);
   }
 
-  @Test
-  void anEarlierPushAtAnotherLeaderIsServedFirst() {
+  /** The start varies, because the router's timers decide whether it is idle at the second push. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 170, 600})
+  void anEarlierPushAtAnotherLeaderIsServedFirst(int startMillis) {
     start(Layout.ONE_LEADER);
+    pass(startMillis * MILLI);
     Supplier<String> pop = block();
     SimNode next = moveLeader(1);
     SimClient pusher = client();

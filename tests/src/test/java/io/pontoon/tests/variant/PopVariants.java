@@ -25,7 +25,7 @@ final class PopVariants {
           Variant.of(
                   "a stored pop's token is returned while it is lent",
                   NODE + "PopTokens.java",
-                  "return borrower == null;",
+                  "return borrower == null && !hasLostPart;",
                   "return true;",
                   1,
                   "^put-backs|EXISTS|expected: <.{2}key")

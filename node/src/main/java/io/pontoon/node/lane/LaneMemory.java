@@ -13,6 +13,7 @@ import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.KeyRanks;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
@@ -160,6 +161,7 @@ final class LaneMemory {
   }
 
   private void measure() {
+    followLogs();
     long used = replicas.usedBytes();
     boolean isTight = limit.isShared() || limit.exceeds(NEARLY_FULL, used - reported);
     limit.uses(isTight ? useWithoutCopies(used) : new MemoryLimit.Use(used, used), this);
@@ -173,6 +175,14 @@ final class LaneMemory {
     full |= limit.isMachineFull();
     // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
     hopeless = limit.exceeds(WITH_COPIES_MAX, 0) && !awaitsEviction();
+  }
+
+  private void followLogs() {
+    for (int i = 0; i < replicas.size(); i++) {
+      if (replicas.at(i).machine() instanceof KeyspaceStateMachine keyspace) {
+        limit.followLog(keyspace.settings().newest());
+      }
+    }
   }
 
   private MemoryLimit.Use useWithoutCopies(long used) {

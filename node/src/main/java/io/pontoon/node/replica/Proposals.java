@@ -388,16 +388,6 @@ final class Proposals {
     return replica.leads() && replica.machine().lacks(settings);
   }
 
-  /** Whether the group has applied a newer {@code maxmemory-policy} than this node's map has. */
-  boolean hasOutdatedPolicy() {
-    if (!(replica.machine() instanceof KeyspaceStateMachine keyspace)) {
-      return false;
-    }
-    ClusterSettings logged = keyspace.settings().newest();
-    return logged.revision() > settings.revision()
-        && !logged.find("maxmemory-policy").equals(settings.find("maxmemory-policy"));
-  }
-
   /** Whether there is anything to propose. */
   boolean isDue() {
     return !isEmpty()

@@ -466,7 +466,7 @@ public final class Replica {
    * group's log has the new one, which a leader knows once it has applied an entry of its term.
    */
   private boolean mayEvict() {
-    return leads() && appliedTerm == softState.term() && !proposals.hasOutdatedPolicy();
+    return leads() && appliedTerm == softState.term();
   }
 
   /** A leader adds the housekeeping that its state needs to its next entry. */

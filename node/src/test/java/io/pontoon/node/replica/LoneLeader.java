@@ -86,10 +86,6 @@ final class LoneLeader {
     }
   }
 
-  void tick() {
-    replica.onTick();
-  }
-
   void pass(long monotonicNanos) {
     nanos += monotonicNanos;
   }

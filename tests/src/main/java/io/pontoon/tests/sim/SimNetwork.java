@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -48,6 +49,7 @@ public final class SimNetwork {
   private final NetworkQuality networkQuality = new NetworkQuality();
   private long frames;
   private BiConsumer<SimConnection.End, SimConnection.Packet> tap = (from, packet) -> {};
+  private BiPredicate<SimProcess, Byte> isDropped = (to, kind) -> false;
 
   /** Where a life takes connections. */
   record Listening(
@@ -83,6 +85,11 @@ public final class SimNetwork {
   /** The same, with the end that it leaves. */
   public void tapEnds(BiConsumer<SimConnection.End, SimConnection.Packet> shown) {
     tap = shown;
+  }
+
+  /** Drops the frames that match by their receiver and kind, from now on. */
+  void drop(BiPredicate<SimProcess, Byte> frames) {
+    isDropped = frames;
   }
 
   /** The network as one life has it. */
@@ -277,6 +284,9 @@ public final class SimNetwork {
     tap.accept(from, packet);
     SimProcess here = from.processRun.process();
     SimProcess there = from.other().processRun.process();
+    if (isDropped.test(there, packet.kind())) {
+      return;
+    }
     if (packet.kind() == Frame.GOSSIP) {
       leaveAsGossip(from, packet, isCut(here, there) || !from.stalled.isEmpty());
       return;

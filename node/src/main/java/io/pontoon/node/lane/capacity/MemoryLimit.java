@@ -50,6 +50,12 @@ public final class MemoryLimit {
   /** The size of a cache when its machine became full; 0 while the machine has room. */
   private volatile long machineMax;
 
+  /** The settings of the newest map. */
+  private ClusterSettings mapped = ClusterSettings.DEFAULTS;
+
+  /** The newest settings that a group has applied on this node. */
+  private volatile ClusterSettings logged = ClusterSettings.DEFAULTS;
+
   private long configuredEpoch;
   private long hostedEpoch;
   private final EvictionBoard board = new EvictionBoard();
@@ -127,11 +133,32 @@ public final class MemoryLimit {
       return; // from a lane that is behind the others
     }
     configuredEpoch = map.epoch();
-    ClusterSettings settings = map.settings();
+    mapped = map.settings();
     sizes.follow(map);
+    updateTerms();
+  }
+
+  /**
+   * Follows the settings that a group has applied, if they are newer than the map's. A restarted
+   * node would otherwise evict keys under a policy or limit that {@code CONFIG SET} has replaced.
+   */
+  public void followLog(ClusterSettings ofGroup) {
+    if (ofGroup.revision() > logged.revision()) {
+      synchronized (this) {
+        logged = logged.newer(ofGroup);
+        updateTerms();
+      }
+    }
+  }
+
+  /** A stricter {@code maxmemory} waits for the map, which starts the measuring of group sizes. */
+  private void updateTerms() {
+    ClusterSettings settings = mapped.newer(logged);
+    long ofMap = mapped.number("maxmemory");
+    long newest = settings.number("maxmemory");
     terms =
         new Terms(
-            settings.number("maxmemory"),
+            ofMap == 0 || newest == 0 ? 0 : Math.max(ofMap, newest),
             settings.find("maxmemory-policy").map(EvictionPolicy::of).orElse(own.policy),
             Math.min(
                 SAMPLES_MAX,

@@ -23,8 +23,8 @@ final class OutdatedMapEvictionTest extends Scenario {
     "maxmemory 1gb, false",
     "maxmemory 1gb, true",
     "maxmemory 0, true",
-    "maxmemory 1gb maxmemory-policy noeviction, false",
-    "maxmemory 1gb maxmemory-policy noeviction, true"
+    "maxmemory 100kb maxmemory-policy noeviction, false",
+    "maxmemory 100kb maxmemory-policy noeviction, true"
   })
   void noKeyIsEvicted(String change, boolean leads) {
     nodeCount = 6;
@@ -39,13 +39,14 @@ final class OutdatedMapEvictionTest extends Scenario {
     outdated.downFor(10 * SECOND);
     outdated.die(SimProcess.End.KILLED);
     pass(2 * SECOND);
-    check("CONFIG SET " + change, "+OK");
+    check("CONFIG SET maxmemory 0", "+OK");
     pass(SECOND);
     check(
         IntStream.range(0, KEYS)
             .mapToObj(i -> "SET key" + i + " " + VALUE)
             .collect(Collectors.joining("; ")),
         "+OK");
+    check("CONFIG SET " + change, "+OK");
 
     await("the restart", 20 * SECOND, () -> outdated.core() != null);
     pass(3 * SECOND);

@@ -7,11 +7,11 @@ import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.Replica;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -206,10 +206,25 @@ final class LeaderHandover {
   }
 
   private boolean isBetterOff(Replica replica, GroupInfo.ReplicaInfo other, Fitness fitness) {
+    return parts.heartbeat().view().isHeard(other.node()) && isFitter(replica, other, fitness);
+  }
+
+  /**
+   * Whether the other replica would serve more clients, even if its node's heartbeats are missing.
+   * Their connection can be blocked while the group's own works, so that the leader keeps its
+   * majority and no election replaces it. The links are still reported, unlike the node's troubles.
+   */
+  private boolean servesMore(Replica replica, GroupInfo.ReplicaInfo other, Fitness fitness) {
+    return isFitter(replica, other, fitness)
+        && fitness
+            .reach()
+            .servesFewerThan(parts.fitness().of(other.node(), replica.info()).reach());
+  }
+
+  private boolean isFitter(Replica replica, GroupInfo.ReplicaInfo other, Fitness fitness) {
     return other.id() != replica.replica()
         && other.role() != GroupInfo.Role.LEAVING
         && replica.config().isVoter(other.id())
-        && parts.heartbeat().view().isHeard(other.node())
         && fitness.yieldsTo(parts.fitness().of(other.node(), replica.info()));
   }
 
@@ -222,19 +237,15 @@ final class LeaderHandover {
       return 0;
     }
     Fitness fitness = inGroup(ofNode, replica);
-    if (!anyBetterOff(replica, fitness)
+    if (!fitness.isTroubled()
         || (fitness.has(Fitness.DISK_FULL)
             && fitness.reach().routersCut() == 0
             && !othersCanCommit(replica))) {
       return 0;
     }
-    List<Integer> able = new ArrayList<>();
-    for (GroupInfo.ReplicaInfo other : replica.info().replicas()) {
-      if (isBetterOff(replica, other, fitness)
-          && replica.isCaughtUp(other.id(), CAUGHT_UP_ENTRIES)) {
-        able.add(other.id());
-      }
-    }
+    List<Integer> heard = caughtUp(replica, other -> isBetterOff(replica, other, fitness));
+    List<Integer> able =
+        heard.isEmpty() ? caughtUp(replica, other -> servesMore(replica, other, fitness)) : heard;
     if (able.isEmpty()) {
       return 0;
     }
@@ -244,6 +255,14 @@ final class LeaderHandover {
     return chosen.contains(first)
         ? first
         : chosen.get(Integer.bitCount(replica.group()) % chosen.size());
+  }
+
+  /** The replicas that match, reply to the leader, and have nearly all of its log. */
+  private static List<Integer> caughtUp(Replica replica, Predicate<GroupInfo.ReplicaInfo> filter) {
+    return replica.info().replicas().stream()
+        .filter(other -> replica.isCaughtUp(other.id(), CAUGHT_UP_ENTRIES) && filter.test(other))
+        .map(GroupInfo.ReplicaInfo::id)
+        .toList();
   }
 
   /** Whether a candidate would have to hand the leadership on to one of the others. */

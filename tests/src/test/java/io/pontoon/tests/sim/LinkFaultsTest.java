@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.ZoneRisk;
@@ -403,6 +404,29 @@ final class LinkFaultsTest extends Scenario {
 
     assertNotEquals(leader, leader(1));
     assertTrue(writer.longestPause() < 5 * SECOND, writer.longestPause() + " ns");
+  }
+
+  /** With several lanes, a large packet can block the heartbeats' connection alone. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderHandsOverToAFollowerThatRepliesWithoutHeartbeats(boolean hostDropsLarge) {
+    startInZones();
+    SimNode leader = leader(1);
+    SteadyWriter writer = new SteadyWriter(world, 1, router(1), 1, 4_000);
+    world.network().drop((receiver, kind) -> receiver == leader && kind == Frame.HEARTBEAT);
+    pass(3 * SECOND);
+    assertEquals(leader, leader(1), "the group's own messages keep the majority");
+
+    if (hostDropsLarge) {
+      await("a pause between writes", () -> writer.pause() < 20 * MILLI);
+      impair(leader, SMALL);
+    } else {
+      cut(router(1), leader, LONG);
+    }
+    pass(10 * SECOND);
+
+    assertNotEquals(leader, leader(1));
+    assertTrue(writer.longestPause() < 6 * SECOND, writer.longestPause() + " ns");
   }
 
   private long elections() {

@@ -6,6 +6,7 @@ import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.EvictionBoard;
 import io.pontoon.node.lane.capacity.EvictionDemand;
+import io.pontoon.node.lane.capacity.EvictionTerms;
 import io.pontoon.node.lane.capacity.GroupSizes;
 import io.pontoon.node.lane.capacity.MemoryLimit;
 import io.pontoon.node.lane.replicas.LaneReplicas;
@@ -115,8 +116,8 @@ final class LaneMemory {
       sample();
     }
     findBlockingLocks();
-    measure();
-    board.plan((long) Math.ceil(eviction.part() * limit.settledBytes()), eviction.samples(), now);
+    EvictionTerms terms = measure();
+    board.plan((long) Math.ceil(eviction.part() * limit.settledBytes()), terms, now);
   }
 
   /**
@@ -160,21 +161,24 @@ final class LaneMemory {
     }
   }
 
-  private void measure() {
+  /** Returns the settings under which it has computed {@link #eviction}. */
+  private EvictionTerms measure() {
     followLogs();
     long used = replicas.usedBytes();
     boolean isTight = limit.isShared() || limit.exceeds(NEARLY_FULL, used - reported);
     limit.uses(isTight ? useWithoutCopies(used) : new MemoryLimit.Use(used, used), this);
     reported = used;
-    boolean evicts = limit.policy().evicts();
-    double excess = evicts ? limit.excess() : 0;
-    eviction = excess > 0 ? limit.eviction(excess) : Eviction.NONE;
+    EvictionTerms terms = limit.terms();
+    boolean evicts = terms.policy().evicts();
+    double excess = evicts ? limit.excess(terms) : 0;
+    eviction = excess > 0 ? terms.eviction(excess) : Eviction.NONE;
     // Reported below the bound too: another lane may be the first to see the node exceed it.
     limit.canEvict(evicts && limit.max() > 0 && canEvict(), this);
-    full = evicts ? excess > 0 && !limit.canEvict() : limit.excess() > 0;
+    full = evicts ? excess > 0 && !limit.canEvict() : limit.excess(terms) > 0;
     full |= limit.isMachineFull();
     // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
     hopeless = limit.exceeds(WITH_COPIES_MAX, 0) && !awaitsEviction();
+    return terms;
   }
 
   private void followLogs() {
@@ -248,14 +252,15 @@ final class LaneMemory {
 
   /** The share of a replica that leads: the largest that a node of its group demands. */
   Eviction evictionOf(Replica replica) {
-    if (board.isIdle() || !limit.policy().evicts()) {
+    EvictionTerms terms = limit.terms();
+    if (board.isIdle() || !terms.policy().evicts()) {
       return Eviction.NONE;
     }
     KeyRanks ranks = board.ranksOf(replica.group());
-    EvictionDemand demand = board.own();
+    EvictionDemand demand = terms.ifCurrent(board.own());
     double bytes = demand.bytesOf(ranks);
     for (GroupInfo.ReplicaInfo member : replica.info().replicas()) {
-      EvictionDemand theirs = board.demandOf(member.node());
+      EvictionDemand theirs = terms.ifCurrent(board.demandOf(member.node()));
       double wanted = theirs.bytesOf(ranks) * OF_OTHERS;
       if (wanted > bytes
           && member.role() != GroupInfo.Role.JOINING
@@ -267,13 +272,11 @@ final class LaneMemory {
     if (bytes == 0) {
       return Eviction.NONE;
     }
-    Eviction terms =
-        limit.eviction(Math.min(1, bytes / Math.max(1, replica.machine().usedBytes())));
     // The fewer keys are below the cutoff, the more must be sampled to find one.
     long samples = ranks.size() / ranks.countUpTo(demand.cutoff());
     return new Eviction(
         terms.policy(),
-        terms.part(),
+        Math.min(1, bytes / Math.max(1, replica.machine().usedBytes())),
         Math.clamp(samples, terms.samples(), SAMPLES_MAX),
         demand.cutoff());
   }

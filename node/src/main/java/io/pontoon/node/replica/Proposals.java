@@ -22,6 +22,7 @@ import io.pontoon.node.replica.batch.BatchReply;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.ReadKind;
+import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.search.WriterDelay;
@@ -380,6 +381,8 @@ final class Proposals {
     if (ofGroups.supersedes(settings)) {
       settings = ofGroups;
       before = LONG_AGO;
+      // The last tick's eviction must not follow these settings into the log.
+      replica.machine().evict(Eviction.NONE);
     }
   }
 

@@ -58,13 +58,13 @@ public final class EvictionBoard {
   }
 
   /** Recomputes how much eviction this node requests from its groups. Called at every tick. */
-  public void plan(long excessBytes, int samplesForEach, long now) {
+  public void plan(long excessBytes, EvictionTerms terms, long now) {
     if (excessBytes > 0 || !idle) {
-      renew(excessBytes, samplesForEach, now);
+      renew(excessBytes, terms, now);
     }
   }
 
-  private synchronized void renew(long excessBytes, int samplesForEach, long now) {
+  private synchronized void renew(long excessBytes, EvictionTerms terms, long now) {
     samples.values().removeIf(each -> now - each.at() > FRESH_NANOS);
     demands.values().removeIf(each -> now - each.at() > FRESH_NANOS);
     if (excessBytes <= 0) {
@@ -77,7 +77,7 @@ public final class EvictionBoard {
       own =
           ranks.size() < hosted.size() && isPatient(now)
               ? EvictionDemand.RANKS_ONLY
-              : EvictionDemand.of(ranks, excessBytes, samplesForEach);
+              : EvictionDemand.of(ranks, excessBytes, terms);
     }
     idle = !own.wantsRanks() && demands.isEmpty();
   }

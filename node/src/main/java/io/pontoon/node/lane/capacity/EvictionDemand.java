@@ -18,12 +18,16 @@ import org.jspecify.annotations.NullMarked;
  * @param multiple the node's excess memory divided by the eligible bytes, rounded down; 0 from
  *     older builds. It makes eviction keep pace with the excess even if few keys are eligible or
  *     the samples underestimate their size.
+ * @param maxmemory the limit under which the demand was computed; see {@link
+ *     EvictionTerms#ifCurrent}
+ * @param policy the name of the policy under which it was computed; empty from older builds
  */
 @NullMarked
-public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, int multiple) {
-  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0, 0);
+public record EvictionDemand(
+    boolean wantsRanks, long cutoff, int billionths, int multiple, long maxmemory, String policy) {
+  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0, 0, 0, "");
 
-  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0, 0);
+  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0, 0, 0, "");
 
   private static final double BILLION = 1e9;
 
@@ -32,7 +36,7 @@ public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, in
    * at most the coldest {@code 1 / samples} of all bytes. If that rank covers less than twice
    * {@code excessBytes}, the cutoff is raised until it does.
    */
-  static EvictionDemand of(Collection<KeyRanks> groups, long excessBytes, int samples) {
+  static EvictionDemand of(Collection<KeyRanks> groups, long excessBytes, EvictionTerms terms) {
     TreeMap<Long, Double> bytesByRank = new TreeMap<>();
     double all = 0;
     for (KeyRanks group : groups) {
@@ -44,7 +48,7 @@ public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, in
     long cutoff = 0;
     double bytes = 0;
     for (Map.Entry<Long, Double> next : bytesByRank.entrySet()) {
-      if (bytes >= 2.0 * excessBytes && bytes + next.getValue() > all / samples) {
+      if (bytes >= 2.0 * excessBytes && bytes + next.getValue() > all / terms.samples()) {
         break;
       }
       cutoff = next.getKey();
@@ -56,7 +60,9 @@ public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, in
             true,
             cutoff,
             (int) Math.ceil(Math.min(1, excessBytes / bytes) * BILLION),
-            (int) (excessBytes / bytes));
+            (int) (excessBytes / bytes),
+            terms.maxmemory(),
+            terms.policy().name());
   }
 
   /** How many bytes a group with these ranks should evict. */

@@ -20,9 +20,6 @@ import java.util.stream.Collectors;
 public final class MemoryLimit {
   private static final int SAMPLES_MAX = 64;
 
-  /** {@code whole}: the cluster's {@code maxmemory}; 0 for none. */
-  private record Terms(long whole, EvictionPolicy policy, int samples) {}
-
   /**
    * The memory of a lane's data, in bytes.
    *
@@ -31,7 +28,7 @@ public final class MemoryLimit {
   public record Use(long all, long settled) {}
 
   /** What the node was started with. */
-  private final Terms own;
+  private final EvictionTerms own;
 
   private final int node;
   private final long memoryMax;
@@ -45,7 +42,7 @@ public final class MemoryLimit {
   private final GroupSizes sizes;
   private final SizeLimits sizeLimits;
   private final ResidentMemory resident;
-  private volatile Terms terms;
+  private volatile EvictionTerms terms;
 
   /** The size of a cache when its machine became full; 0 while the machine has room. */
   private volatile long machineMax;
@@ -76,7 +73,7 @@ public final class MemoryLimit {
     this.room = room;
     this.resident = new ResidentMemory(max);
     this.sizes = new GroupSizes(node);
-    this.own = new Terms(0, policy, samples);
+    this.own = new EvictionTerms(0, policy, samples);
     this.terms = own;
     this.sizeLimits = SizeLimits.of(Runtime.getRuntime().maxMemory(), max);
   }
@@ -157,18 +154,18 @@ public final class MemoryLimit {
     long ofMap = mapped.number("maxmemory");
     long newest = settings.number("maxmemory");
     terms =
-        new Terms(
+        new EvictionTerms(
             ofMap == 0 || newest == 0 ? 0 : Math.max(ofMap, newest),
-            settings.find("maxmemory-policy").map(EvictionPolicy::of).orElse(own.policy),
+            settings.find("maxmemory-policy").map(EvictionPolicy::of).orElse(own.policy()),
             Math.min(
                 SAMPLES_MAX,
-                settings.find("maxmemory-samples").map(Integer::valueOf).orElse(own.samples)));
+                settings.find("maxmemory-samples").map(Integer::valueOf).orElse(own.samples())));
   }
 
   /** This node's share of {@code maxmemory}; 0 for none. */
   private long share() {
-    Terms now = terms;
-    return now.whole == 0 ? 0 : sizes.share(now.whole, now.policy.evicts());
+    EvictionTerms now = terms;
+    return now.maxmemory() == 0 ? 0 : sizes.share(now.maxmemory(), now.policy().evicts());
   }
 
   public ResidentMemory resident() {
@@ -181,12 +178,12 @@ public final class MemoryLimit {
 
   /** Whether {@code maxmemory} is set. */
   public boolean isShared() {
-    return terms.whole > 0;
+    return terms.maxmemory() > 0;
   }
 
   /** The sizes to send to the node's neighbors now; null if none are due. */
   public GroupSizes.Announcement announcement() {
-    long whole = terms.whole;
+    long whole = terms.maxmemory();
     return whole == 0 ? null : sizes.next(whole);
   }
 
@@ -232,12 +229,11 @@ public final class MemoryLimit {
 
   /** What is evicted above the bound. */
   public EvictionPolicy policy() {
-    return terms.policy;
+    return terms.policy();
   }
 
-  /** What is to go so that a part of the data is gone. */
-  public Eviction eviction(double part) {
-    return new Eviction(terms.policy, part, terms.samples);
+  public EvictionTerms terms() {
+    return terms;
   }
 
   /** What a lane's data takes. */
@@ -253,10 +249,14 @@ public final class MemoryLimit {
 
   /** Which part of the data is too much for one of the bounds; 0: none. */
   public double excess() {
-    Terms now = terms;
+    return excess(terms);
+  }
+
+  /** The same under the given settings. */
+  public double excess(EvictionTerms now) {
     return Math.max(
         excess(settledBytes(), ownMax()),
-        now.whole == 0 ? 0 : sizes.excess(now.whole, now.policy.evicts()));
+        now.maxmemory() == 0 ? 0 : sizes.excess(now.maxmemory(), now.policy().evicts()));
   }
 
   static double excess(long bytes, long max) {

@@ -1,0 +1,36 @@
+package io.pontoon.node.lane.capacity;
+
+import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.node.replica.machine.Eviction;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The settings that decide what is evicted. {@code CONFIG SET} replaces them on any thread, so each
+ * decision must use one instance: an old limit with a new policy evicts keys that both would keep.
+ *
+ * @param maxmemory the limit of the whole cluster; 0 for none
+ * @param samples see {@link Eviction}
+ */
+@NullMarked
+public record EvictionTerms(long maxmemory, EvictionPolicy policy, int samples) {
+  /** The eviction of this fraction of the data. */
+  public Eviction eviction(double part) {
+    return new Eviction(policy, part, samples);
+  }
+
+  /**
+   * The demand if it was computed under this policy and no lower limit, and otherwise none. Older
+   * builds do not say what they used, and are trusted.
+   */
+  public EvictionDemand ifCurrent(EvictionDemand demand) {
+    boolean isCurrent =
+        demand.policy().isEmpty()
+            || (demand.policy().equals(policy.name())
+                && limit(demand.maxmemory()) >= limit(maxmemory));
+    return isCurrent ? demand : EvictionDemand.NONE;
+  }
+
+  private static long limit(long maxmemory) {
+    return maxmemory == 0 ? Long.MAX_VALUE : maxmemory;
+  }
+}

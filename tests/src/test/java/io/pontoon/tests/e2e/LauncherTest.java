@@ -37,6 +37,30 @@ final class LauncherTest {
 
   @Test
   void usesNoClassArchiveThatIsOlderThanALibrary(@TempDir Path checkout) throws IOException {
+    Path ops = createBuiltCheckout(checkout);
+    assertTrue(jvmArguments(checkout).contains("-XX:SharedArchiveFile="));
+
+    write(ops.resolve("target/lib/node.jar"), "rebuilt jar", 3);
+    assertFalse(jvmArguments(checkout).contains("-XX:SharedArchiveFile="));
+  }
+
+  /** The second link to the file stands for a running JVM that has mapped it. */
+  @Test
+  void aFailedRenewalLeavesTheClassArchiveToRunningProcesses(@TempDir Path checkout)
+      throws IOException {
+    Path ops = createBuiltCheckout(checkout);
+    Path archive = ops.resolve("target/pontoon.jsa");
+    Path mapped = Files.createLink(checkout.resolve("mapped"), archive);
+    write(ops.resolve("target/lib/node.jar"), "rebuilt jar", 3);
+
+    launch(checkout, "", "dev");
+
+    assertEquals("", Files.readString(archive));
+    assertEquals("archive", Files.readString(mapped));
+  }
+
+  /** Returns the directory {@code ops}. The checkout's JVM only prints its arguments. */
+  private static Path createBuiltCheckout(Path checkout) throws IOException {
     Path ops = Files.createDirectory(checkout.resolve("ops"));
     Files.copy(Places.launcher(), ops.resolve("pontoon"), StandardCopyOption.COPY_ATTRIBUTES);
     for (String name : List.of("find-jdk", "jvm")) {
@@ -48,10 +72,7 @@ final class LauncherTest {
     write(ops.resolve("target/pontoon.jar"), "jar", 1);
     write(ops.resolve("target/lib/node.jar"), "jar", 1);
     write(ops.resolve("target/pontoon.jsa"), "archive", 2);
-    assertTrue(jvmArguments(checkout).contains("-XX:SharedArchiveFile="));
-
-    write(ops.resolve("target/lib/node.jar"), "rebuilt jar", 3);
-    assertFalse(jvmArguments(checkout).contains("-XX:SharedArchiveFile="));
+    return ops;
   }
 
   private static void write(Path file, String text, int day) throws IOException {
@@ -61,13 +82,17 @@ final class LauncherTest {
   }
 
   private static String jvmArguments(Path checkout) {
+    return launch(checkout, "1", "version");
+  }
+
+  private static String launch(Path checkout, String noBuild, String command) {
     String jdk = checkout.resolve("jdk").toString();
     Processes.Ended ended =
         Processes.run(
             Await.PATIENCE,
-            Map.of("JAVA_HOME", jdk, "PONTOON_NO_BUILD", "1", "PONTOON_JAVA_OPTS", ""),
+            Map.of("JAVA_HOME", jdk, "PONTOON_NO_BUILD", noBuild, "PONTOON_JAVA_OPTS", ""),
             new byte[0],
-            List.of(checkout.resolve("ops/pontoon").toString(), "version"));
+            List.of(checkout.resolve("ops/pontoon").toString(), command));
     assertEquals(0, ended.exit(), ended.text());
     return ended.out();
   }

@@ -9,7 +9,8 @@ import java.util.Arrays;
  * what the others have, and one that has been suspended catches up with them.
  *
  * <p>After all nodes were down, two may be the first to meet, and their wall clocks may differ. The
- * timestamps in their logs then tell which one is wrong: time has not gone back.
+ * timestamps in their logs then tell which one is wrong: time has not gone back. They first wait
+ * for their other peers, because one of those may have kept running and know the time.
  *
  * <p>Pure: readings of clocks come as arguments. Times of day are in milliseconds since 1970.
  */
@@ -38,6 +39,17 @@ public final class ClusterClock {
 
   /** Rates of clocks differ by less than this: what was read a while ago is worth less by it. */
   private static final double AGING = 0.1;
+
+  /** The shortest wait for missing peers, ms. It outlasts a peer's failed attempt to connect. */
+  private static final double PEER_WAIT_MIN = 2_000;
+
+  private static final double PEER_WAIT_MAX = 8_000;
+
+  /**
+   * The wait as a fraction of the distance between the wall clocks and the logs. That distance is
+   * either the length of an outage, which the wait hardly extends, or an error worth waiting for.
+   */
+  private static final double PEER_WAIT_FRACTION = 0.05;
 
   /**
    * How it goes on until it is looked at the next time. Immutable, so that any thread may read it.
@@ -79,6 +91,11 @@ public final class ClusterClock {
   private boolean settled;
   private boolean isCompared;
   private long logged = Long.MIN_VALUE;
+
+  /** When the first peer's clock was measured; valid once {@link #hasMetPeer}. */
+  private long metPeerAt;
+
+  private boolean hasMetPeer;
   private Time time;
 
   /** Begins with what this machine's wall clock shows. */
@@ -160,8 +177,14 @@ public final class ClusterClock {
     // A node that has compared its clock may lead, so it must not return to its own wall clock.
     double guess = isCompared && measured == 0 ? shown : wall;
     double most = settled ? agreed(now, shown, others) : first(now, guess);
-    settled |= (measured + 1) * 2 > others + 1;
-    isCompared |= settled || measured > 0;
+    if (!hasMetPeer && measured > 0) {
+      hasMetPeer = true;
+      metPeerAt = now;
+    }
+    if (!settled && (measured >= others || hasSettledPeer() || hasWaitedForPeers(now, most))) {
+      settled = (measured + 1) * 2 > others + 1;
+      isCompared |= settled || measured > 0;
+    }
     double off = most - shown;
     boolean set = Math.abs(off) > FAR || !settled;
     double from = set ? most : shown;
@@ -169,6 +192,16 @@ public final class ClusterClock {
     double slew = Math.clamp((wall - from) / SOFTLY, -SLEW, SLEW);
     time = new Time(now, from, 1 + follow + slew, wall - from);
     return set ? off : 0;
+  }
+
+  private boolean hasSettledPeer() {
+    return Arrays.stream(peers).anyMatch(peer -> peer != null && peer.settled);
+  }
+
+  private boolean hasWaitedForPeers(long now, double wall) {
+    double distance = logged > 0 ? Math.abs(wall - logged) : 0;
+    double wait = Math.clamp(distance * PEER_WAIT_FRACTION, PEER_WAIT_MIN, PEER_WAIT_MAX);
+    return hasMetPeer && (now - metPeerAt) / MILLI >= wait;
   }
 
   /**

@@ -1,9 +1,12 @@
 package io.pontoon.node.heartbeat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Some nodes that tell each other their clocks, a message taking a millisecond. */
 final class ClusterClockTest {
@@ -75,12 +78,37 @@ final class ClusterClockTest {
     ClusterClock clock = new ClusterClock(0, BEGAN + HOUR);
     clock.onHeartbeat(1, BEGAN, ClusterClock.UNSETTLED, 0, 2 * MILLI);
     clock.adjust(0, BEGAN + HOUR, 3);
+    clock.adjust(2 * SECOND, BEGAN + HOUR + 2_000, 3);
     assertTrue(clock.isCompared());
 
     clock.forget(1);
-    clock.adjust(SECOND, BEGAN + HOUR + 1_000, 3);
+    clock.adjust(3 * SECOND, BEGAN + HOUR + 3_000, 3);
 
-    assertEquals(BEGAN + 1_000, clock.time().millis(SECOND), 10);
+    assertEquals(BEGAN + 3_000, clock.time().millis(3 * SECOND), 10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "100, 5", "3600, 8"})
+  void theWaitForAMissingPeerGrowsWithTheOutage(long outageSeconds, long waitSeconds) {
+    for (int i = 0; i < 2; i++) {
+      nodes[i].start();
+      nodes[i].clock.onLogged(BEGAN + now - outageSeconds * 1_000);
+    }
+    run(waitSeconds * 1_000 - BEAT);
+    assertFalse(nodes[0].clock.isCompared());
+    run(500);
+    assertTrue(nodes[0].clock.isCompared());
+  }
+
+  @Test
+  void nodesThatHaveMetAllPeersOrARunningOneDoNotWait() {
+    startAll();
+    assertTrue(nodes[0].clock.isCompared());
+
+    nodes[2].clock = null;
+    nodes[0].start();
+    run(BEAT);
+    assertTrue(nodes[0].clock.isCompared());
   }
 
   private void startAll() {
@@ -192,9 +220,9 @@ final class ClusterClockTest {
     for (long roundTrip : new long[] {-1, 3 * SECOND}) {
       ClusterClock clock = new ClusterClock(0, BEGAN);
       clock.onHeartbeat(2, BEGAN, ClusterClock.UNSETTLED, 3 * SECOND, roundTrip);
-      clock.adjust(3 * SECOND, BEGAN + 3_000, 2);
+      clock.adjust(3 * SECOND, BEGAN + 3_000, 1);
       clock.onHeartbeat(2, BEGAN + 4_000, ClusterClock.UNSETTLED, 4 * SECOND, 0);
-      clock.adjust(4 * SECOND, BEGAN + 4_000, 2);
+      clock.adjust(4 * SECOND, BEGAN + 4_000, 1);
       assertEquals(BEGAN + 4_000, clock.told(4 * SECOND), 1);
     }
   }

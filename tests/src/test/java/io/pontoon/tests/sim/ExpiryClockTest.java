@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One wrong wall clock does not change when keys expire, also after an outage. */
+/** Wrong wall clocks do not change when keys expire, also after an outage. */
 @Tag("integration")
 final class ExpiryClockTest extends Scenario {
   /**
@@ -34,6 +34,25 @@ final class ExpiryClockTest extends Scenario {
     pass(15 * SECOND);
 
     check("EXISTS k", ":0");
+  }
+
+  /** A small error gets the shortest wait for the third node, and a large error the longest. */
+  @ParameterizedTest
+  @CsvSource({"30, 1000", "3600, 6000"})
+  void twoRestartedNodesWaitForTheOneThatKeptRunning(int aheadSeconds, int unreachableMillis) {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 3));
+    SimNode running = world.nodes().getFirst();
+    check("SET k v EX 25", "+OK");
+    for (SimNode node : world.nodes().subList(1, 3)) {
+      node.downFor(2 * SECOND);
+      node.die(SimProcess.End.KILLED);
+      node.wallOffset(aheadSeconds * SECOND);
+      world.network().cutFor(running, node, 2 * SECOND + unreachableMillis * MILLI);
+      world.network().cutFor(node, running, 2 * SECOND + unreachableMillis * MILLI);
+    }
+    pass(15 * SECOND);
+
+    check("GET k", "$v");
   }
 
   /** The peer's first lane stalls, so its votes arrive from the other lane, but no heartbeats. */

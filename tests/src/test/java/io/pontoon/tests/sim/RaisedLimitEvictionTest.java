@@ -2,14 +2,18 @@ package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A {@code CONFIG SET} that raises the limit ends the eviction that is in progress. */
+/** Leaders ignore demands for eviction from before a raise of the limit, and only those. */
 @Tag("integration")
 final class RaisedLimitEvictionTest extends Scenario {
   private static final int LASTING_KEYS = 300;
@@ -44,6 +48,25 @@ final class RaisedLimitEvictionTest extends Scenario {
             .mapToObj(i -> "lasting" + i)
             .collect(Collectors.joining(" ", "EXISTS ", "")),
         ":" + LASTING_KEYS);
+  }
+
+  /** A rolling change of {@code memory.policy} passes through this state. */
+  @Test
+  void aFollowerWithAnotherPolicyIsStillRelieved() {
+    start(1, 1, config -> config.with(NodeConfig.MEMORY_POLICY, EvictionPolicy.ALLKEYS_LRU));
+    SimNode leader = leader(1);
+    SimNode follower = world.nodes().get(leader.id() % 3);
+    follower.restartWith(config ->
+        config
+            .with(NodeConfig.MEMORY_MAX, 1L << 20)
+            .with(NodeConfig.MEMORY_POLICY, EvictionPolicy.ALLKEYS_LFU));
+    pass(5 * SECOND);
+    write("key", 2_000, "");
+    pass(5 * SECOND);
+
+    assertEquals(leader, leader(1));
+    int keys = Integer.parseInt(call("DBSIZE").substring(1));
+    assertTrue(keys > 0 && keys * VALUE.length() < 1 << 20, keys + " keys");
   }
 
   private void write(String prefix, int keys, String options) {

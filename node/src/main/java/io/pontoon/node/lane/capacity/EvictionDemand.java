@@ -18,16 +18,14 @@ import org.jspecify.annotations.NullMarked;
  * @param multiple the node's excess memory divided by the eligible bytes, rounded down; 0 from
  *     older builds. It makes eviction keep pace with the excess even if few keys are eligible or
  *     the samples underestimate their size.
- * @param maxmemory the limit under which the demand was computed; see {@link
- *     EvictionTerms#ifCurrent}
- * @param policy the name of the policy under which it was computed; empty from older builds
+ * @param maxmemory the limit under which the demand was computed; 0 for none, and from older builds
  */
 @NullMarked
 public record EvictionDemand(
-    boolean wantsRanks, long cutoff, int billionths, int multiple, long maxmemory, String policy) {
-  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0, 0, 0, "");
+    boolean wantsRanks, long cutoff, int billionths, int multiple, long maxmemory) {
+  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0, 0, 0);
 
-  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0, 0, 0, "");
+  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0, 0, 0);
 
   private static final double BILLION = 1e9;
 
@@ -61,8 +59,7 @@ public record EvictionDemand(
             cutoff,
             (int) Math.ceil(Math.min(1, excessBytes / bytes) * BILLION),
             (int) (excessBytes / bytes),
-            terms.maxmemory(),
-            terms.policy().name());
+            terms.maxmemory());
   }
 
   /** How many bytes a group with these ranks should evict. */

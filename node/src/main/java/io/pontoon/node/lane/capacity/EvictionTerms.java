@@ -19,15 +19,11 @@ public record EvictionTerms(long maxmemory, EvictionPolicy policy, int samples) 
   }
 
   /**
-   * The demand if it was computed under this policy and no lower limit, and otherwise none. Older
-   * builds do not say what they used, and are trusted.
+   * The demand, or none if it was computed under a lower {@code maxmemory}. Its policy does not
+   * matter: the node is over this limit too, and a leader evicts by its own policy.
    */
   public EvictionDemand ifCurrent(EvictionDemand demand) {
-    boolean isCurrent =
-        demand.policy().isEmpty()
-            || (demand.policy().equals(policy.name())
-                && limit(demand.maxmemory()) >= limit(maxmemory));
-    return isCurrent ? demand : EvictionDemand.NONE;
+    return limit(demand.maxmemory()) >= limit(maxmemory) ? demand : EvictionDemand.NONE;
   }
 
   private static long limit(long maxmemory) {

@@ -69,7 +69,8 @@ final class RoundTripsTest extends DistantScenario {
         3.2);
     row("GETs among SETs", () -> arriving(mixed), 2.2, 2.2, 3.2);
     row("50 callers: GET", () -> fifty(i -> "GET " + random(i)), 1, 1, 1);
-    row("the same beside writers", this::fiftyBesideWriter, 1, 1, 2);
+    // With two leaders, only some of these reads need a second trip.
+    row("the same beside writers", this::fiftyBesideWriter, 1, 1, 1.9);
     row("50 callers: SET", () -> fifty(i -> "SET " + random(i) + " 1"), 2.2, 2.2, 3.2);
     row("50 callers: 10 % SET", () -> fifty(this::tenthWrites), 2.2, 2.2, 3.2);
     row("50 callers: MULTI", () -> fifty(this::twoSets), 2.2, 2, 2);

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -460,7 +461,10 @@ class ReleaseTest {
         "new certificates in the Secrets, until clients are shown them",
         () -> {
           certify(authority);
-          Await.until("the new certificate is shown", Release.PATIENCE, () -> isRenewed(authority));
+          Await.until(
+              "every router shows the new certificate",
+              Release.PATIENCE,
+              () -> areAllRenewed(authority));
           return null;
         });
     release.test();
@@ -513,6 +517,14 @@ class ReleaseTest {
                 .withStringData(files)
                 .build())
         .createOr(NonDeletingOperation::update);
+  }
+
+  /**
+   * The kubelet updates each pod's Secret at its own time. The Service picks a router at random, so
+   * this many connections reach all of them.
+   */
+  private static boolean areAllRenewed(TestAuthority authority) {
+    return IntStream.range(0, 40).allMatch(_ -> isRenewed(authority));
   }
 
   /** Whether a client is shown the newest certificate; without a password it gets no further. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.pontoon.tests.harness.TestSeed;
+import io.pontoon.tests.sim.DistantScenarios;
 import io.pontoon.tests.sim.NodeScenarios;
 import io.pontoon.tests.sim.TransactionScenarios;
 import io.pontoon.tests.sim.run.LevelledSimulation;
@@ -321,6 +322,15 @@ class VariantsTest {
     if (ONLY.isEmpty() && WRITE) {
       VariantsPage.write(TABLES, RESULTS);
     }
+  }
+
+  /** A changed test would otherwise be noticed only when its variant has its turn. */
+  @Test
+  void theTestsThatTheyNameCanBeRun() {
+    assertAll(
+        Stream.of(PopVariants.IN_SCENARIOS, ScriptVariants.IN_SCENARIOS, RunVariants.IN_SCENARIOS)
+            .flatMap(List::stream)
+            .map(variant -> () -> DistantScenarios.find(variant.faults())));
   }
 
   /** Also of those whose turn it is not. */

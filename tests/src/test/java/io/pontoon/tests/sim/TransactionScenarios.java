@@ -186,8 +186,12 @@ public final class TransactionScenarios extends Scenario {
     return machine.transactions().parts();
   }
 
-  /** The second group commits by itself while the router still waits for its grant. */
+  /**
+   * The second group commits by itself while the router still waits for its grant. The router's
+   * clock runs fast, so that its deadline comes before the first group resolves its part too.
+   */
   private void unheardGrant() {
+    router(1).rate(1.8);
     loseGrant();
     expect("MGET <a> <b>", "[$new, $new]");
   }

@@ -101,7 +101,7 @@ final class GrowthTest {
   @Order(1)
   void theFounderLosesItsVolumeAndTheRouterRestarts() {
     release.deleteVolume(0);
-    release.type("kubectl delete pod pontoon-nodes-0 --grace-period=1");
+    release.killNodes(0);
     release.replace(release.pods("router").getFirst());
   }
 

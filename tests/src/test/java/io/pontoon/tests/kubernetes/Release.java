@@ -145,6 +145,23 @@ final class Release {
     client.resource(pod).withGracePeriod(graceSeconds).delete();
   }
 
+  /**
+   * Kills the pods of these nodes, and returns when they are gone. {@code kubectl delete} 1.34 can
+   * miss that a pod was replaced under the same name, and then waits forever.
+   */
+  void killNodes(int... ordinals) {
+    List<Pod> killed =
+        IntStream.of(ordinals)
+            .mapToObj(n -> client.pods().inNamespace(namespace).withName(nodes() + "-" + n).get())
+            .toList();
+    killed.forEach(pod -> delete(pod, 1));
+    List<String> uids = killed.stream().map(pod -> pod.getMetadata().getUid()).toList();
+    Await.until(
+        "the killed pods are gone",
+        PATIENCE,
+        () -> pods("node").stream().noneMatch(pod -> uids.contains(pod.getMetadata().getUid())));
+  }
+
   /** Deletes a pod and returns when another is ready in its place. */
   void replace(Pod pod) {
     client.resource(pod).delete();

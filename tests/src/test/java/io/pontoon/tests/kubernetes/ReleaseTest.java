@@ -421,7 +421,7 @@ class ReleaseTest {
   void twoOfThreeVolumesAreLost() throws Exception {
     release.deleteVolume(1);
     release.deleteVolume(2);
-    release.type("kubectl delete pod pontoon-nodes-1 pontoon-nodes-2 --grace-period=1");
+    release.killNodes(1, 2);
     Release second = release.another("pontoon-2");
     step(
         "two of three volumes lost: recovered into a new release",

@@ -10,7 +10,8 @@ import java.util.Arrays;
  *
  * <p>After all nodes were down, two may be the first to meet, and their wall clocks may differ. The
  * timestamps in their logs then tell which one is wrong: time has not gone back. They first wait
- * for their other peers, because one of those may have kept running and know the time.
+ * for their other peers, because one of those may have kept running and know the time. A node that
+ * joins a group always waits for the time of a node that is already there.
  *
  * <p>Pure: readings of clocks come as arguments. Times of day are in milliseconds since 1970.
  */
@@ -96,6 +97,7 @@ public final class ClusterClock {
   private long metPeerAt;
 
   private boolean hasMetPeer;
+  private boolean isVoter = true;
   private Time time;
 
   /** Begins with what this machine's wall clock shows. */
@@ -158,6 +160,11 @@ public final class ClusterClock {
     logged = Math.max(logged, stampMillis);
   }
 
+  /** Sets whether this node votes in some group. Only a voter may settle on wall clocks. */
+  public void setVoter(boolean isVoter) {
+    this.isVoter = isVoter;
+  }
+
   /** This node is silent, or is no peer any more: its clocks do not count. */
   public void forget(int node) {
     if (node < peers.length) {
@@ -171,6 +178,12 @@ public final class ClusterClock {
    * @param others how many nodes there are besides this one, heard or not
    */
   public double adjust(long now, long wallMillis, int others) {
+    if (!isVoter && others == 0) {
+      // A node without replicas compares its time with no other, so it starts anew at its next
+      // group.
+      settled = false;
+      hasMetPeer = false;
+    }
     double shown = time.exact(now);
     double wall = wallMillis(now, wallMillis);
     int measured = measuredPeers(now, wallMillis);
@@ -181,7 +194,7 @@ public final class ClusterClock {
       hasMetPeer = true;
       metPeerAt = now;
     }
-    if (!settled && (measured >= others || hasSettledPeer() || hasWaitedForPeers(now, most))) {
+    if (!settled && maySettle(now, most, measured >= others)) {
       settled = (measured + 1) * 2 > others + 1;
       isCompared |= settled || measured > 0;
     }
@@ -192,6 +205,10 @@ public final class ClusterClock {
     double slew = Math.clamp((wall - from) / SOFTLY, -SLEW, SLEW);
     time = new Time(now, from, 1 + follow + slew, wall - from);
     return set ? off : 0;
+  }
+
+  private boolean maySettle(long now, double wall, boolean hasMetAll) {
+    return hasSettledPeer() || (isVoter && (hasMetAll || hasWaitedForPeers(now, wall)));
   }
 
   private boolean hasSettledPeer() {

@@ -175,6 +175,7 @@ public final class NodeHeartbeat {
     this.guard = new ClockGuard(settings.run(), settings.driftPercent());
     this.time = new ClusterClock(clock.monotonicNanos(), clock.wallMillis());
     this.shown = time.time();
+    time.setVoter(false); // The first map tells.
     metrics.gauge(MetricName.LEASE_TRUSTED, () -> leaseTrusted ? 1 : 0);
   }
 
@@ -239,12 +240,16 @@ public final class NodeHeartbeat {
   public void follow(ClusterMap map, long now) {
     followed = map;
     TreeSet<Integer> changed = new TreeSet<>();
+    boolean isVoter = false;
     for (GroupInfo group : map.groups()) {
-      if (group.replicaOn(self) != null) {
-        checksums.hosts(group.id(), group.replicaOn(self).id());
+      GroupInfo.ReplicaInfo own = group.replicaOn(self);
+      if (own != null) {
+        checksums.hosts(group.id(), own.id());
         group.replicas().forEach(replica -> changed.add(replica.node()));
+        isVoter |= own.role() != GroupInfo.Role.JOINING;
       }
     }
+    time.setVoter(isVoter);
     changed.remove(self);
     changed.remove(GroupInfo.ReplicaInfo.NOWHERE);
     for (int node : peers) {

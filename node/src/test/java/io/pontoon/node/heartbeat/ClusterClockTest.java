@@ -111,6 +111,36 @@ final class ClusterClockTest {
     assertTrue(nodes[0].clock.isCompared());
   }
 
+  @Test
+  void nodesThatJoinWaitForAMemberHoweverLongThatTakes() {
+    for (int i = 1; i < 3; i++) {
+      nodes[i].wallAhead = HOUR;
+      nodes[i].start();
+      nodes[i].clock.setVoter(false);
+    }
+    run(60_000);
+    assertFalse(nodes[1].clock.isCompared());
+
+    nodes[0].start();
+    nodes[0].clock.adjust(nodes[0].monotonic(), nodes[0].wall(), 0);
+    run(500);
+    assertTrue(nodes[1].clock.isCompared());
+    assertAllWithin(10);
+  }
+
+  @Test
+  void aNodeThatHadNoReplicasTakesTheTimeOfItsNextGroup() {
+    ClusterClock clock = new ClusterClock(0, BEGAN + HOUR);
+    clock.adjust(0, BEGAN + HOUR, 0);
+    clock.setVoter(false);
+    clock.adjust(SECOND, BEGAN + HOUR + 1_000, 0);
+
+    clock.onHeartbeat(1, BEGAN + 2_000, BEGAN + 2_000, 2 * SECOND, 0);
+    clock.adjust(2 * SECOND, BEGAN + HOUR + 2_000, 1);
+
+    assertEquals(BEGAN + 2_000, clock.told(2 * SECOND), 1);
+  }
+
   private void startAll() {
     for (Node node : nodes) {
       node.start();

@@ -55,6 +55,27 @@ final class ExpiryClockTest extends Scenario {
     check("GET k", "$v");
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 1", "1, 2", "2, 2"})
+  void nodesThatJoinTakeTheFoundersTime(long seed, int joiners) {
+    nodeCount = 1;
+    start(seed, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 3));
+    String key = key(1);
+    check("SET " + key + " v EX 3600", "+OK");
+    List<SimNode> added = world.machines().subList(1, 1 + joiners);
+    for (SimNode node : added) {
+      node.wallOffset(7_200 * SECOND);
+      world.joins();
+    }
+    pass(20 * SECOND);
+    SimNode next = added.getFirst();
+    check("FAILOVER 1 TO " + next.id(), "+OK");
+    await("the handover", () -> leader(1) == next);
+    pass(2 * SECOND);
+
+    check("GET " + key, "$v");
+  }
+
   /** The peer's first lane stalls, so its votes arrive from the other lane, but no heartbeats. */
   @ParameterizedTest
   @CsvSource({"1, 4", "2, 4", "3, 4", "1, 45"})

@@ -38,6 +38,7 @@ public final class EvictionBoard {
   private final Map<Integer, Dated<KeyRanks>> samples = new TreeMap<>();
   private final Map<Integer, Sample> unsent = new TreeMap<>();
   private final Map<Integer, Dated<EvictionDemand>> demands = new HashMap<>();
+  private final Map<Integer, AssumedLimit> assumedLimits = new HashMap<>();
   private Set<Integer> hosted = Set.of();
   private EvictionDemand own = EvictionDemand.NONE;
   private long wantedSince;
@@ -45,6 +46,9 @@ public final class EvictionBoard {
 
   /** Whether no node wants samples; lanes check it without the lock. */
   private volatile boolean idle = true;
+
+  /** The {@link EvictionTerms#limit} of the last tick. */
+  private volatile long limit;
 
   /** Sets the data groups that have a replica on this node. */
   synchronized void hosts(Set<Integer> groups) {
@@ -59,6 +63,7 @@ public final class EvictionBoard {
 
   /** Recomputes how much eviction this node requests from its groups. Called at every tick. */
   public void plan(long excessBytes, EvictionTerms terms, long now) {
+    limit = terms.limit();
     if (excessBytes > 0 || !idle) {
       renew(excessBytes, terms, now);
     }
@@ -124,8 +129,9 @@ public final class EvictionBoard {
 
   /** Records the demand and samples from another node's heartbeat. */
   public synchronized void told(int node, EvictionDemand demand, List<Sample> theirs, long now) {
+    long assumed = assumedLimits.computeIfAbsent(node, _ -> new AssumedLimit()).next(limit, now);
     if (demand.wantsRanks()) {
-      demands.put(node, new Dated<>(demand, now));
+      demands.put(node, new Dated<>(demand.orWithLimit(assumed), now));
       idle = false;
     } else {
       demands.remove(node);

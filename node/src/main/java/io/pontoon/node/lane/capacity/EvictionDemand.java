@@ -18,11 +18,11 @@ import org.jspecify.annotations.NullMarked;
  * @param multiple the node's excess memory divided by the eligible bytes, rounded down; 0 from
  *     older builds. It makes eviction keep pace with the excess even if few keys are eligible or
  *     the samples underestimate their size.
- * @param maxmemory the limit under which the demand was computed; 0 for none, and from older builds
+ * @param limit the {@link EvictionTerms#limit} under which it was computed; 0 from older builds
  */
 @NullMarked
 public record EvictionDemand(
-    boolean wantsRanks, long cutoff, int billionths, int multiple, long maxmemory) {
+    boolean wantsRanks, long cutoff, int billionths, int multiple, long limit) {
   @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0, 0, 0);
 
   static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0, 0, 0);
@@ -59,7 +59,14 @@ public record EvictionDemand(
             cutoff,
             (int) Math.ceil(Math.min(1, excessBytes / bytes) * BILLION),
             (int) (excessBytes / bytes),
-            terms.maxmemory());
+            terms.limit());
+  }
+
+  /** This demand, with the given limit if an older build has left that out. */
+  EvictionDemand orWithLimit(long assumed) {
+    return limit != 0
+        ? this
+        : new EvictionDemand(wantsRanks, cutoff, billionths, multiple, assumed);
   }
 
   /** How many bytes a group with these ranks should evict. */

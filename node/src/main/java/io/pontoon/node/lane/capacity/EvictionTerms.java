@@ -23,10 +23,11 @@ public record EvictionTerms(long maxmemory, EvictionPolicy policy, int samples) 
    * matter: the node is over this limit too, and a leader evicts by its own policy.
    */
   public EvictionDemand ifCurrent(EvictionDemand demand) {
-    return limit(demand.maxmemory()) >= limit(maxmemory) ? demand : EvictionDemand.NONE;
+    return demand.limit() >= limit() ? demand : EvictionDemand.NONE;
   }
 
-  private static long limit(long maxmemory) {
+  /** The {@code maxmemory} in a form that can be compared: the largest value if there is none. */
+  long limit() {
     return maxmemory == 0 ? Long.MAX_VALUE : maxmemory;
   }
 }

@@ -115,8 +115,8 @@ public final class TransactionResolver {
           || transactions.isLeftToGroups(part)
           || age > BROKEN_LINK_MILLIS && mayBeStuck(part, now)
           || age > GONE_MILLIS && !isHeard(part.id().loop(), now) && !mayGoOn(part)) {
-        resolve(part, map);
         giveUpWaiting(transactions, now);
+        resolve(part, map);
       }
     }
   }
@@ -141,13 +141,16 @@ public final class TransactionResolver {
     return !machine().isHeard(loop, now, host.condition()::hasBrokenLink);
   }
 
-  /** Parts of routers that are gone or cut off would get the keys in turn, each for a while. */
+  /**
+   * Parts of routers that are gone or cut off would get the keys in turn, each for a while. They
+   * are ended newest first, and before the holder, because each end grants the next part.
+   */
   private void giveUpWaiting(Transactions transactions, long now) {
     if (replica.now() - gaveUpAt < AGAIN_NANOS) {
       return;
     }
     gaveUpAt = replica.now();
-    for (Id id : List.copyOf(transactions.waiting())) {
+    for (Id id : List.copyOf(transactions.waiting()).reversed()) {
       if (!isHeard(id.loop(), now) || hasBrokenLink(id.loop(), now)) {
         propose(id, TransactionEnd.NEVER);
       }

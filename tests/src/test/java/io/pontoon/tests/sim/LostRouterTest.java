@@ -66,6 +66,19 @@ final class LostRouterTest extends Scenario {
     check("SET " + first + " later GET", "$old");
   }
 
+  /** The first group can end such a holder without asking the second. */
+  @Test
+  void waitingTransactionsDoNotGetTheKeysOfAHolderThatOnlyLockedThem() {
+    delay(router(1), leader(2), 60 * SECOND);
+    ask(router(1), "RENAME " + first + " " + second, null);
+    pass(SECOND / 10);
+    ask(router(1), "SWAPDB 5 6", null);
+    pass(SECOND / 10);
+    separate(router(1), leader(2));
+
+    check("SET " + first + " later GET", "$old");
+  }
+
   /** The leader has no replica to hand over to, and the router's connection to it stays open. */
   @Test
   void aRouterThatKnowsOfItsBrokenLinkLocksNoKeys() {

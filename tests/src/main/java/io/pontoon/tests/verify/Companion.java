@@ -114,8 +114,14 @@ final class Companion implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
+    // The wait must not hold the lock: a restart that is blocked on it can occupy the pool thread
+    // that would report the exit.
+    kill().onExit().join();
+  }
+
+  private synchronized Process kill() {
     isClosed = true;
-    process.destroyForcibly().onExit().join();
+    return process.destroyForcibly();
   }
 }

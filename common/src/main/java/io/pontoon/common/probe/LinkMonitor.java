@@ -307,7 +307,7 @@ public final class LinkMonitor {
       published =
           new Published(
               own,
-              new LinkView(all, lost),
+              new LinkView(all, lost, received.silent(now)),
               received.relayable(now),
               process.leaders(now),
               received.hasServedRouter());

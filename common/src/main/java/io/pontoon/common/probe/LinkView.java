@@ -43,13 +43,15 @@ public final class LinkView {
   private final Set<Long> slowed = new HashSet<>();
 
   private final Set<Reporter> lost;
+  private final Set<Reporter> silent;
 
   public LinkView(List<LinkReport> reports) {
-    this(reports, Set.of());
+    this(reports, Set.of(), Set.of());
   }
 
-  LinkView(List<LinkReport> reports, Set<Reporter> lost) {
+  LinkView(List<LinkReport> reports, Set<Reporter> lost, Set<Reporter> silent) {
     this.lost = lost;
+    this.silent = silent;
     // A muted router is heard all the same if no other router could be harmed.
     boolean mayMute = reports.stream().anyMatch(each -> each.isOfRouter() && !each.muted());
     for (LinkReport report : reports) {
@@ -101,8 +103,17 @@ public final class LinkView {
 
   /** Whether the router has fallen silent towards this node, or reports that it cannot use it. */
   public boolean isLost(Hello router) {
+    return lost.contains(reporterOf(router));
+  }
+
+  /** Whether the router's probes have stopped, even if it has recently returned from a silence. */
+  public boolean isSilent(Hello router) {
+    return silent.contains(reporterOf(router));
+  }
+
+  private static Reporter reporterOf(Hello router) {
     Hello prober = router.prober();
-    return lost.contains(new Reporter(prober.role(), prober.id()));
+    return new Reporter(prober.role(), prober.id());
   }
 
   /** Whether the router reports that it cannot use a node that other nodes can use. */

@@ -23,10 +23,17 @@ final class ReceivedReports {
   private static final long SILENT_NANOS = 900_000_000;
 
   /**
-   * A process that returns from a silence had only stalled. Its silences are ignored for this long,
-   * because a transaction that causes such stalls would otherwise be aborted at every attempt.
+   * A process that returns from a silence had only stalled. For this long it is not lost by another
+   * silence, because a transaction that causes such stalls would be aborted at every attempt.
    */
   private static final long TRUSTED_NANOS = 60_000_000_000L;
+
+  /**
+   * A silence is remembered this long after the last report has expired, because the process's
+   * connections can stay open. It is not kept longer, since a process may just have no more need to
+   * probe this node.
+   */
+  private static final long REMEMBERED_NANOS = 10_000_000_000L;
 
   private static final int REPORTS_MAX = 4_096;
   private static final long MILLI = 1_000_000;
@@ -41,7 +48,7 @@ final class ReceivedReports {
 
   private record Received(LinkReport report, boolean isDirect, long madeAt) {}
 
-  /** When each process has last returned from a silence. */
+  /** When each trusted process has returned from the silence for which it was lost. */
   private final TreeMap<Reporter, Long> returnedAt = new TreeMap<>();
 
   /** The processes that {@link #lost} has found silent, and when it has last done so. */
@@ -60,7 +67,7 @@ final class ReceivedReports {
       return false;
     }
     if (isDirect && silentAt.remove(reporter) != null) {
-      returnedAt.put(reporter, now);
+      returnedAt.putIfAbsent(reporter, now);
     }
     reports.put(reporter, new Received(report, isDirect, madeAt));
     return !unusable(report).equals(known == null ? List.of() : unusable(known.report));
@@ -90,14 +97,23 @@ final class ReceivedReports {
       long silence = Math.min(now - each.madeAt, now - listeningSince);
       if (!each.report.to(node).state().isUsable()) {
         lost.add(reporter);
-      } else if (each.isDirect
-          && silence > ProbedLink.interval(each.report) + SILENT_NANOS
-          && !returnedAt.containsKey(reporter)) {
+      } else if (each.isDirect && silence > ProbedLink.interval(each.report) + SILENT_NANOS) {
         silentAt.put(reporter, now);
-        lost.add(reporter);
+        if (!returnedAt.containsKey(reporter)) {
+          lost.add(reporter);
+        }
       }
     });
     return lost;
+  }
+
+  /**
+   * The processes that {@link #lost} has found silent and that have not returned, trusted or not.
+   */
+  Set<Reporter> silent(long now) {
+    Set<Reporter> silent = new TreeSet<>(silentAt.keySet());
+    silent.removeIf(reporter -> now - silentAt.getOrDefault(reporter, now) > REMEMBERED_NANOS);
+    return silent;
   }
 
   /** The faults that came from their reporters. Only those are relayed, so none can circulate. */

@@ -25,8 +25,14 @@ final class ReceivedReportsTest {
   }
 
   private boolean isLost(Hello router, long at) {
-    return new LinkView(List.of(), received.lost(1, listeningSince * MILLI, at * MILLI))
-        .isLost(router);
+    return view(at).isLost(router);
+  }
+
+  private LinkView view(long at) {
+    return new LinkView(
+        List.of(),
+        received.lost(1, listeningSince * MILLI, at * MILLI),
+        received.silent(at * MILLI));
   }
 
   @Test
@@ -61,6 +67,29 @@ final class ReceivedReportsTest {
     assertFalse(isLost(ROUTER, 5_000));
     probe(ROUTER, 63_000, State.GOOD, State.GOOD);
     assertTrue(isLost(ROUTER, 65_000));
+  }
+
+  @Test
+  void aTrustedRouterIsSilentUntilItReturns() {
+    probe(ROUTER, 0, State.GOOD, State.GOOD);
+    assertTrue(view(2_000).isSilent(ROUTER));
+    probe(ROUTER, 2_100, State.GOOD, State.GOOD);
+    assertFalse(view(3_000).isSilent(ROUTER));
+
+    assertTrue(view(3_400).isSilent(ROUTER));
+    assertTrue(received.all(9_000 * MILLI).isEmpty());
+    assertTrue(view(9_000).isSilent(ROUTER), "also without its report");
+    probe(ROUTER, 9_100, State.GOOD, State.GOOD);
+    assertFalse(view(9_200).isSilent(ROUTER));
+  }
+
+  @Test
+  void aSilenceIsForgotten() {
+    probe(ROUTER, 0, State.GOOD, State.GOOD);
+    assertTrue(view(4_000).isSilent(ROUTER));
+    assertTrue(received.all(4_100 * MILLI).isEmpty());
+
+    assertFalse(view(14_100).isSilent(ROUTER));
   }
 
   @Test

@@ -19,6 +19,11 @@ public interface NodeCondition {
     return false;
   }
 
+  /** Whether the router's probes have stopped. It may not count as lost, if it tends to stall. */
+  default boolean isRouterSilent(Hello router) {
+    return false;
+  }
+
   /** Whether probes show that the router cannot use some node that is running. */
   default boolean hasBrokenLink(Hello router) {
     return false;

@@ -42,8 +42,9 @@ public final class TransactionResolver {
   private static final long CONNECTED_MILLIS = 4_000;
 
   /**
-   * The time for a router with a broken link to another node. The router starts transactions until
-   * its probes time out, and both times together must be shorter than the default deadline.
+   * The time for a router that is silent again, or has a broken link to another node. It starts
+   * transactions until its probes time out, and both times together must be shorter than the
+   * default deadline.
    */
   private static final long BROKEN_LINK_MILLIS = 3_000;
 
@@ -113,7 +114,7 @@ public final class TransactionResolver {
       long age = now - part.stamp();
       if (age > SLOW_MILLIS
           || transactions.isLeftToGroups(part)
-          || age > BROKEN_LINK_MILLIS && mayBeStuck(part, now)
+          || age > BROKEN_LINK_MILLIS && (mayBeStuck(part, now) || stallsOthers(part, now))
           || age > GONE_MILLIS && !isHeard(part.id().loop(), now) && !mayGoOn(part)) {
         giveUpWaiting(transactions, now);
         resolve(part, map);
@@ -137,6 +138,21 @@ public final class TransactionResolver {
     return part.groups().size() > 1 && hasBrokenLink(part.id().loop(), now);
   }
 
+  /**
+   * A silent router that is not lost may have been stalled by its own transaction. It keeps the
+   * keys only while no command waits in this group, because such a command would reach its
+   * deadline.
+   */
+  private boolean stallsOthers(Part part, long now) {
+    return machine().transactions().locks().waiting() > 0
+        && isSilent(part.id().loop(), now)
+        && !mayGoOn(part);
+  }
+
+  private boolean isSilent(long loop, long now) {
+    return !machine().isHeard(loop, now, host.condition()::isRouterSilent);
+  }
+
   private boolean hasBrokenLink(long loop, long now) {
     return !machine().isHeard(loop, now, host.condition()::hasBrokenLink);
   }
@@ -151,7 +167,8 @@ public final class TransactionResolver {
     }
     gaveUpAt = replica.now();
     for (Id id : List.copyOf(transactions.waiting()).reversed()) {
-      if (!isHeard(id.loop(), now) || hasBrokenLink(id.loop(), now)) {
+      long loop = id.loop();
+      if (!isHeard(loop, now) || isSilent(loop, now) || hasBrokenLink(loop, now)) {
         propose(id, TransactionEnd.NEVER);
       }
     }

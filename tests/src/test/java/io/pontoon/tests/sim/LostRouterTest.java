@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,47 @@ final class LostRouterTest extends Scenario {
 
     long waited = world.time() - began;
     assertTrue(waited > SECOND / 2 && waited < 1_800 * MILLI, "waited " + waited / MILLI + " ms");
+  }
+
+  /** The nodes then take the router's next silence for another stall. */
+  private void stallOnce() {
+    router(1).processRun().pauseUntil(world.time() + 2 * SECOND);
+    pass(8 * SECOND);
+  }
+
+  @Test
+  void aSecondSilenceLocksKeysForLessThanADeadline() {
+    stallOnce();
+    beginTransaction(60 * SECOND);
+    ask(router(1), "SWAPDB 5 6", null);
+    pass(SECOND / 10);
+    router(1).processRun().pauseUntil(world.time() + 60 * SECOND);
+    long began = world.time();
+
+    check("SET " + first + " later GET", "$old");
+
+    long waited = world.time() - began;
+    assertTrue(waited > 2 * SECOND && waited < 3_500 * MILLI, "waited " + waited / MILLI + " ms");
+  }
+
+  @Test
+  void aRouterThatStallsAgainKeepsItsKeysUntilACommandWaits() {
+    stallOnce();
+    beginTransaction(60 * SECOND);
+    router(1).processRun().pauseUntil(world.time() + 60 * SECOND);
+    pass(4_500 * MILLI);
+    assertTrue(isLocked(), "no command waits");
+    long began = world.time();
+
+    check("SET " + first + " later GET", "$old");
+
+    long waited = world.time() - began;
+    assertTrue(waited < SECOND, "waited " + waited / MILLI + " ms");
+  }
+
+  private boolean isLocked() {
+    var machine = (KeyspaceStateMachine) world.watch().replicasOf(1).getFirst().machine();
+    return machine.transactions().locks().hasHolders();
   }
 
   @Test

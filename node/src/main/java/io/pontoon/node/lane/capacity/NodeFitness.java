@@ -116,6 +116,11 @@ public final class NodeFitness implements NodeCondition {
   }
 
   @Override
+  public boolean isRouterSilent(Hello router) {
+    return links.get().isSilent(router);
+  }
+
+  @Override
   public boolean hasBrokenLink(Hello router) {
     return links.get().hasBrokenLink(router);
   }

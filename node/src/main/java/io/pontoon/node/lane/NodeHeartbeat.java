@@ -25,6 +25,7 @@ import io.pontoon.node.lane.capacity.Fitness;
 import io.pontoon.node.lane.capacity.GrowthClaims;
 import io.pontoon.node.lane.capacity.NodeFitness;
 import io.pontoon.node.lane.capacity.PeerHealth;
+import io.pontoon.node.lane.capacity.PolicyComparison;
 import io.pontoon.node.lane.replicas.Quarantine;
 import io.pontoon.node.lane.wire.PeerLinks;
 import java.util.List;
@@ -82,6 +83,7 @@ public final class NodeHeartbeat {
    * @param logged the latest timestamp in the sender's logs; 0 from older builds
    * @param promise the sender's {@link Settings#promise}; 0 from older builds
    * @param growth the sender's room and claims
+   * @param policy the sender's {@link PolicyComparison#code}; 0 from older builds
    */
   private record Message(
       Heartbeat heartbeat,
@@ -96,7 +98,8 @@ public final class NodeHeartbeat {
       long token,
       long logged,
       long promise,
-      GrowthClaims.Report growth) {}
+      GrowthClaims.Report growth,
+      int policy) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -432,6 +435,7 @@ public final class NodeHeartbeat {
     }
     leases.heard(node, message.token);
     evictions.told(node, message.demand, message.samples, at);
+    evictions.policies().compare(node, message.policy, at).ifPresent(log::warn);
     for (GroupChecksum told : message.checksums) {
       compare(node, told);
     }
@@ -517,7 +521,8 @@ public final class NodeHeartbeat {
               leases.give(node, heartbeat, view.isHeard(node)),
               logged.get(),
               settings.promise(),
-              growth == null ? GrowthClaims.Report.NONE : growth.reportTo(node));
+              growth == null ? GrowthClaims.Report.NONE : growth.reportTo(node),
+              evictions.policies().code());
       if (second != null) {
         second.send(Frame.of(allocator, Frame.HEARTBEAT, message));
       }

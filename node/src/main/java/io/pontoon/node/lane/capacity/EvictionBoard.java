@@ -39,6 +39,7 @@ public final class EvictionBoard {
   private final Map<Integer, Sample> unsent = new TreeMap<>();
   private final Map<Integer, Dated<EvictionDemand>> demands = new HashMap<>();
   private final Map<Integer, AssumedLimit> assumedLimits = new HashMap<>();
+  private final PolicyComparison policies = new PolicyComparison();
   private Set<Integer> hosted = Set.of();
   private EvictionDemand own = EvictionDemand.NONE;
   private long wantedSince;
@@ -57,6 +58,10 @@ public final class EvictionBoard {
     unsent.keySet().retainAll(groups);
   }
 
+  public PolicyComparison policies() {
+    return policies;
+  }
+
   public boolean isIdle() {
     return idle;
   }
@@ -64,6 +69,7 @@ public final class EvictionBoard {
   /** Recomputes how much eviction this node requests from its groups. Called at every tick. */
   public void plan(long excessBytes, EvictionTerms terms, long now) {
     limit = terms.limit();
+    policies.setOwn(terms.policy());
     if (excessBytes > 0 || !idle) {
       renew(excessBytes, terms, now);
     }

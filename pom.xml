@@ -23,6 +23,7 @@
 
     <!-- All versions of the build are defined here and nowhere else. -->
     <netty.version>4.2.22.Final</netty.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
     <protostuff.version>1.8.0</protostuff.version>
     <hash4j.version>0.32.0</hash4j.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -122,6 +123,10 @@
 
       <!-- All sockets. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- BoringSSL. Netty's BOM can lag behind its releases; the classes and the native libraries must match. -->
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>linux-aarch_64</classifier></dependency>
       <!-- Peer messages off the data path and stored metadata. -->
       <dependency><groupId>io.protostuff</groupId><artifactId>protostuff-core</artifactId><version>${protostuff.version}</version></dependency>
       <!-- XXH3, the hash of DIGEST and XADD IDMPAUTO. -->

@@ -19,7 +19,7 @@ public interface NodeCondition {
     return false;
   }
 
-  /** Whether the router's probes have stopped. It may not count as lost, if it tends to stall. */
+  /** Whether probes or gossip show the router as silent. It need not count as lost. */
   default boolean isRouterSilent(Hello router) {
     return false;
   }

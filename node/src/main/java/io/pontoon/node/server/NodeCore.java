@@ -261,6 +261,7 @@ public final class NodeCore {
         new Relocations(() -> membership.moved(maps.map()), membership.finder(), lanes);
     lanes.watchLinks(
         linkMonitor, (node, group) -> PlacementOptions.isChosenLeader(maps.map(), node, group));
+    lanes.fitness().gossip(process -> membership.isMissing(process, maps.map()));
     nodeIdentity.attach(lanes, controllerEndpoint, standing, relocations);
     listener =
         membership

@@ -204,6 +204,17 @@ final class NodeMembership {
     return false;
   }
 
+  /**
+   * Whether gossip misses a process in a large cluster. Routers probe only some of its nodes, so
+   * the others have no better sign of a silence. Any thread.
+   */
+  boolean isMissing(Hello process, ClusterMap map) {
+    return !Neighbors.isMesh(map)
+        && members().stream()
+            .filter(member -> member.role() == process.role() && member.id() == process.id())
+            .anyMatch(member -> member.state() != Member.State.ALIVE);
+  }
+
   /** Says that the node ends. */
   void leave() {
     if (membership != null) {

@@ -20,8 +20,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A router as its {@link LinkMonitor} sees it. It probes its {@link Neighbors}. In a large cluster
- * it also probes a node that has failed to serve it, until that link has long been good. Used on
- * the first loop, except for the methods that say otherwise.
+ * it also probes a node that has failed to serve it, until that link has long been good, and the
+ * nodes that share a group with a faulty one. Used on the first loop, except for the methods that
+ * say otherwise.
  */
 @NullMarked
 public final class ProbedNodes implements LinkMonitor.Local {
@@ -87,12 +88,34 @@ public final class ProbedNodes implements LinkMonitor.Local {
       return new BitSet();
     }
     ClusterMap map = table.map();
-    monitor.own().faults().links().forEach(link -> troubled.put(link.node(), now));
+    BitSet faulty = new BitSet();
+    monitor.own().faults().links().forEach(link -> faulty.set(link.node()));
+    faulty.stream().forEach(node -> troubled.put(node, now));
+    if (!faulty.isEmpty() && !Neighbors.isMesh(map)) {
+      peersOfLive(faulty, map).stream().forEach(node -> troubled.put(node, now));
+    }
     troubled.entrySet().removeIf(n -> now - n.getValue() > TROUBLE_NANOS);
     troubled.keySet().removeIf(node -> map.node(node) == null);
     BitSet nodes = Neighbors.ofRouter(map, 0);
     troubled.keySet().forEach(nodes::set);
     return nodes;
+  }
+
+  /**
+   * The nodes that share a group with these, unless gossip shows them as gone. Only such peers can
+   * relay this router's report to a leader, and they need it to keep the leadership afterwards.
+   */
+  private BitSet peersOfLive(BitSet nodes, ClusterMap map) {
+    BitSet live = (BitSet) nodes.clone();
+    members.get().stream()
+        .filter(member -> member.role() == Hello.Role.NODE)
+        .filter(node -> node.state() == Member.State.DEAD || node.state() == Member.State.LEFT)
+        .forEach(node -> live.clear((int) node.id()));
+    return Neighbors.ofGroups(
+        map,
+        map.groups().stream()
+            .filter(group -> group.replicas().stream().anyMatch(each -> live.get(each.node())))
+            .toList());
   }
 
   @Override

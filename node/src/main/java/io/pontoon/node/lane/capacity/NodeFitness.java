@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,6 +49,7 @@ public final class NodeFitness implements NodeCondition {
   private volatile long machineFullUntil = Long.MIN_VALUE;
   private volatile Supplier<LinkView> links = () -> LinkView.EMPTY;
   private volatile Choices choices = (_, _) -> false;
+  private volatile Predicate<Hello> missing = _ -> false;
 
   /**
    * The node is unfit at its own memory limit. Reaching the node's share of {@code maxmemory} does
@@ -104,6 +106,11 @@ public final class NodeFitness implements NodeCondition {
     choices = chosen;
   }
 
+  /** Sets the test for processes that gossip misses; before the node starts. */
+  public void gossip(Predicate<Hello> isMissing) {
+    missing = isMissing;
+  }
+
   /** Whether the links of a node could make it unfit in some group. */
   public boolean hasDoubtfulLinks(int node) {
     return links.get().isDoubtful(node);
@@ -117,7 +124,7 @@ public final class NodeFitness implements NodeCondition {
 
   @Override
   public boolean isRouterSilent(Hello router) {
-    return links.get().isSilent(router);
+    return links.get().isSilent(router) || missing.test(router.prober());
   }
 
   @Override

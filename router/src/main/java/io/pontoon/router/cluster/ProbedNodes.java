@@ -13,16 +13,18 @@ import io.pontoon.router.cluster.group.RouteTable;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * A router as its {@link LinkMonitor} sees it. It probes its {@link Neighbors}. In a large cluster
  * it also probes a node that has failed to serve it, until that link has long been good, and the
- * nodes that share a group with a faulty one. Used on the first loop, except for the methods that
- * say otherwise.
+ * nodes that share a group with it. Used on the first loop, except for the methods that say
+ * otherwise.
  */
 @NullMarked
 public final class ProbedNodes implements LinkMonitor.Local {
@@ -42,6 +44,9 @@ public final class ProbedNodes implements LinkMonitor.Local {
   /** When each node's link has last had trouble. */
   private final Map<Integer, Long> troubled = new ConcurrentSkipListMap<>();
 
+  /** The nodes that have been suspected since the last call of {@link #nodes}. */
+  private final Set<Integer> suspected = new ConcurrentSkipListSet<>();
+
   /** What each node has last said about the leaders. */
   private final Map<Integer, Leaders> leaders = new TreeMap<>();
 
@@ -60,6 +65,7 @@ public final class ProbedNodes implements LinkMonitor.Local {
   /** Reports that a node is silent, or that a connection to it has broken. Any thread. */
   void suspect(int node, boolean isBroken, long now) {
     troubled.put(node, now);
+    suspected.add(node);
     if (isBroken) {
       monitor.onBroken(node);
     } else {
@@ -88,11 +94,18 @@ public final class ProbedNodes implements LinkMonitor.Local {
       return new BitSet();
     }
     ClusterMap map = table.map();
-    BitSet faulty = new BitSet();
-    monitor.own().faults().links().forEach(link -> faulty.set(link.node()));
-    faulty.stream().forEach(node -> troubled.put(node, now));
-    if (!faulty.isEmpty() && !Neighbors.isMesh(map)) {
-      peersOfLive(faulty, map).stream().forEach(node -> troubled.put(node, now));
+    BitSet doubtful = new BitSet();
+    for (LinkReport.Link link : monitor.own().faults().links()) {
+      troubled.put(link.node(), now);
+      doubtful.set(link.node());
+    }
+    // Peers are probed from the first suspicion, or a leader could move to an unreachable one.
+    for (int node : suspected) {
+      suspected.remove(node);
+      doubtful.set(node);
+    }
+    if (!doubtful.isEmpty() && !Neighbors.isMesh(map)) {
+      peersOfLive(doubtful, map).stream().forEach(node -> troubled.put(node, now));
     }
     troubled.entrySet().removeIf(n -> now - n.getValue() > TROUBLE_NANOS);
     troubled.keySet().removeIf(node -> map.node(node) == null);

@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A router's faults in a cluster that is so large that routers do not probe every leader. */
 @Tag("integration")
@@ -28,7 +30,7 @@ final class UnprobedRouterTest extends Scenario {
     nodeCount = Neighbors.MESH_NODES_MAX + 1;
     int interval = NodeConfig.defaults().get(MembershipConfig.PROBE_INTERVAL);
     start(
-        Long.getLong("test.seed", 1),
+        Long.getLong("test.seed", 2),
         GROUPS,
         config ->
             config
@@ -104,31 +106,40 @@ final class UnprobedRouterTest extends Scenario {
     assertServedWithAStableLeader(70);
   }
 
+  private void silenceLinkTo(int id) {
+    SimNode node = world.nodes().stream().filter(each -> each.id() == id).findAny().orElseThrow();
+    world.network().cut(router(1), node);
+    world.network().cut(node, router(1));
+  }
+
   @Test
   void aLeaderMovesIfARoutersLinkFallsSilent() {
-    SimNode leader = leaderOf(second);
-    world.network().cut(router(1), leader);
-    world.network().cut(leader, router(1));
+    silenceLinkTo(leaderOf(second).id());
 
     assertServedWithAStableLeader(10);
   }
 
-  @Test
-  void aLeaderMovesToTheOnlyReplicaThatARouterCanReach() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aLeaderMovesStraightToTheOnlyReplicaThatARouterCanReach(int reachable) {
     int leader = leaderOf(second).id();
     List<Integer> followers =
         world.watch().map().group(groupOf(second)).replicas().stream()
             .map(GroupInfo.ReplicaInfo::node)
             .filter(node -> node != leader)
             .toList();
-    world.nodes().stream()
-        .filter(node -> node.id() == leader || node.id() == followers.getFirst())
-        .forEach(node -> separate(router(1), node));
-    ask(router(1), "GET " + second, null);
-    pass(7 * SECOND);
+    silenceLinkTo(leader);
+    silenceLinkTo(followers.get(1 - reachable));
+    Supplier<String> reply = ask(router(1), "SET " + second + " new", null);
 
+    await(
+        "a handover",
+        () -> world.watch().leaderOf(groupOf(second)) instanceof SimNode now && now.id() != leader);
+
+    assertEquals(followers.get(reachable), leaderOf(second).id());
+    await("a reply", () -> reply.get() != null);
+    assertEquals("+OK", reply.get());
     assertServedWithAStableLeader(10);
-    assertEquals(followers.getLast(), leaderOf(second).id());
   }
 
   @Test

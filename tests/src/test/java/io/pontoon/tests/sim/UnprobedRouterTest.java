@@ -134,7 +134,10 @@ final class UnprobedRouterTest extends Scenario {
 
     await(
         "a handover",
-        () -> world.watch().leaderOf(groupOf(second)) instanceof SimNode now && now.id() != leader);
+        () -> {
+          SimNode now = world.watch().leaderOf(groupOf(second));
+          return now != null && now.id() != leader;
+        });
 
     assertEquals(followers.get(reachable), leaderOf(second).id());
     await("a reply", () -> reply.get() != null);

@@ -100,7 +100,7 @@ public final class ProbedNodes implements LinkMonitor.Local {
       doubtful.set(link.node());
     }
     // Peers are probed from the first suspicion, or a leader could move to an unreachable one.
-    for (int node : suspected) {
+    for (int node : List.copyOf(suspected)) {
       suspected.remove(node);
       doubtful.set(node);
     }
